@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { freePorts, launch } from './processes.mjs';
+import { freePorts, KEEP_COMPILER_THREADS, launch } from './processes.mjs';
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const apacheVersion = '5.5.1';
@@ -83,15 +83,22 @@ export function apacheProcess(folder, kind, mainClass, args, jvm) {
   writeFileSync(join(conf, 'rmq.logback.xml'), logback);
   const opens = ['--add-opens=java.base/java.nio=ALL-UNNAMED', '--add-opens=java.base/sun.nio.ch=ALL-UNNAMED'];
   const home = [`-Duser.home=${folder}`, `-Drocketmq.home.dir=${folder}`];
-  // The CPU time of a compiler thread can only be read while it lives.
-  const compilers = '-XX:-UseDynamicNumberOfCompilerThreads';
-  return launch(`apache ${kind}`, 'java', [...jvm, compilers, ...opens, ...home, '-cp', `${conf}:${classPath(kind)}`, mainClass, ...args]);
+  return launch(`apache ${kind}`, 'java', [
+    ...jvm,
+    KEEP_COMPILER_THREADS,
+    ...opens,
+    ...home,
+    '-cp',
+    `${conf}:${classPath(kind)}`,
+    mainClass,
+    ...args,
+  ]);
 }
 
 const mainClasses = { namesrv: 'org.apache.rocketmq.namesrv.NamesrvStartup', broker: 'org.apache.rocketmq.broker.BrokerStartup' };
 
 /** Starts the `namesrv` or the `broker` of the contestant `apache` or `ours`. */
-export function startServer(name, kind, { folder, confFiles, cwd = root, node }, options) {
+export function startServer(name, kind, { folder, confFiles, cwd = root }, options) {
   if (name === 'apache') {
     const jvm = kind === 'broker' ? options.javaBroker : options.javaNamesrv;
     return apacheProcess(folder, kind, mainClasses[kind], ['-c', confFiles[kind]], jvm.split(' '));
@@ -99,7 +106,7 @@ export function startServer(name, kind, { folder, confFiles, cwd = root, node },
   // Another build runs with its own options of Node.
   const line = cwd === root ? options[kind] : `${commandOf(kind, cwd)} -c <conf>`;
   const [command, ...args] = line.split(' ').map((word) => (word === '<conf>' ? confFiles[kind] : word));
-  return launch(`our ${kind}`, node ?? command, args, { cwd });
+  return launch(`our ${kind}`, command, [...(options.v8Flags ?? []), ...args], { cwd });
 }
 
 /** Apache's broker with its gRPC proxy in one JVM. LOCAL mode is the cheapest: the proxy calls the broker without remoting. */
@@ -130,10 +137,14 @@ const startBoth = (name, order) => (options, place) => {
   return started(place, [broker, namesrv]);
 };
 
+/** The columns of a comparison between servers. `other` is another build of this project. */
+export const titles = { apache: `Apache ${apacheVersion}`, ours: 'ours', other: 'the other build' };
+
 /** Title and start function of each contestant. The start returns at once; the caller waits for the ports. */
 export const contestants = {
-  apache: { title: `Apache ${apacheVersion}`, start: startBoth('apache', ['namesrv', 'broker']) },
+  apache: { title: titles.apache, start: startBoth('apache', ['namesrv', 'broker']) },
   ours: { title: 'ours, two processes', start: startBoth('ours', ['broker', 'namesrv']) },
+  other: { title: titles.other, start: (options, place) => contestants.ours.start(options, { ...place, cwd: options.other }) },
   embedded: {
     title: 'ours, one process',
     start(options, place) {
@@ -146,12 +157,11 @@ export const contestants = {
 };
 
 const builds = {
-  apache: [],
   ours: ['apps/broker/dist/main.js', 'apps/namesrv/dist/main.js'],
   embedded: ['libs/nest-rocketmq/dist/src/embedded/index.js'],
 };
 
 export function requireBuilds(names) {
-  const missing = names.flatMap((name) => builds[name]).filter((file) => !existsSync(join(root, file)));
+  const missing = names.flatMap((name) => builds[name] ?? []).filter((file) => !existsSync(join(root, file)));
   if (missing.length > 0) throw new Error(`build first (npm run build): no ${missing.join(', ')}`);
 }

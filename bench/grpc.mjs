@@ -1,30 +1,33 @@
 // What Apache's Java SDK costs our broker, beside Apache's proxy and broker in one JVM, and what an unused gateway adds to a start.
-// Usage: npm run bench:grpc -- [--messages 20000] [--warm-up 100000] [--rounds 3] [--starts 9] [--only ours] [--other <built clone>]
-//   [--node <binary of a second Node>] [--save]
+// Usage: npm run bench:grpc -- [--messages <per turn>] [--rounds n] [--warm-up turns] [--quick] [--starts 9] [--only ours] [--other <built clone>] [--save]
 // With --grpcProcess our gateway has a process of its own, and only the load with 1,024 open calls is measured.
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve as resolvePath } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
 import { RemotingClient, SystemClock } from 'rocketmq-core/gateway';
 import { HeartBeat, SendMessageV2 } from 'rocketmq-core/protocol';
 import { eventually } from 'rocketmq-core/testing';
-import { choosePorts, classPath, startProxy, startServer, usual, writeConf } from './contestants.mjs';
-import { cpuSecondsWithoutCompilers, freePorts, launch, printed, residentMib, warmUp, withChildren } from './processes.mjs';
-import { machine, median, ranged, table, whole } from './report.mjs';
+import { choosePorts, classPath, startProxy, startServer, titles, writeConf } from './contestants.mjs';
+import { highest, medianOf, NO_SLOWER, perItem, rate, serverTable } from './figures.mjs';
+import { inRotation, methodFlags, methodOf, methodText, serverOptions, warmUpAll } from './method.mjs';
+import { cpuSecondsWithoutCompilers, freePorts, KEEP_COMPILER_THREADS, launch, printed, residentMib, withChildren } from './processes.mjs';
+import { machine, median, whole } from './report.mjs';
 import { save } from './results.mjs';
 
-const texts = { messages: '20000', 'warm-up': '100000', rounds: '3', starts: '9', only: 'apache,ours', broker: usual.broker };
-const flags = Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, { type: 'string', default: text }]));
-const optional = { other: { type: 'string' }, node: { type: 'string' }, save: { type: 'boolean' }, grpcProcess: { type: 'boolean' } };
-const options = { ...usual, ...parseArgs({ options: { ...flags, ...optional } }).values };
+const [text, flag] = [{ type: 'string' }, { type: 'boolean' }];
+const { values: flags } = parseArgs({
+  options: { ...methodFlags, messages: text, starts: text, only: text, broker: text, save: flag, grpcProcess: flag },
+});
+const sizes = flags.quick ? { messages: 200, starts: 1 } : { messages: 4000, starts: 9 };
+const options = { ...serverOptions, only: 'apache,ours', ...sizes, ...flags };
+const method = methodOf(flags, { rounds: 12, warmUpTurns: 8 });
 const home = mkdtempSync(join(tmpdir(), 'bench-grpc-'));
 process.on('exit', () => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
 
-async function start(name, node) {
+async function start(name) {
   const [folder, ports] = [mkdtempSync(join(home, name)), await choosePorts()];
   const [namesrvAddr, grpcServerPort] = [`127.0.0.1:${ports.namesrv}`, (await freePorts(8)) + 6];
   // A cold JVM would refuse sends that wait for 200 ms.
@@ -32,7 +35,6 @@ async function start(name, node) {
   if (options.grpcProcess && name !== 'apache') settings.grpcProcess = true;
   const place = {
     folder,
-    node,
     cwd: name === 'other' ? options.other : undefined,
     confFiles: writeConf({ folder, ports, flush: 'ASYNC_FLUSH', settings }),
   };
@@ -53,20 +55,19 @@ async function start(name, node) {
   return {
     name,
     server,
-    pids: withChildren(server.pid),
+    serverPids: withChildren(server.pid),
     address: `127.0.0.1:${ports.broker}`,
     endpoint: `127.0.0.1:${grpcServerPort}`,
-    rounds: [],
   };
 }
 
 /** Leaves out Java's compilers, which would finish in a longer run. */
-async function round(load, { pids, endpoint }, count, openCalls = 64) {
-  const cpu = () => cpuSecondsWithoutCompilers(pids);
+async function turn({ load, serverPids, endpoint }, count = Number(options.messages), openCalls = 64) {
+  const cpu = () => cpuSecondsWithoutCompilers(serverPids);
   const [cpuBefore, began] = [cpu(), performance.now()];
   load.child.stdin.write(`${endpoint} ${count} ${openCalls}\n`);
   await printed(load, /^done/m);
-  return { cpu: ((cpu() - cpuBefore) * 1e6) / count, rate: (count * 1000) / (performance.now() - began), ...residentMib(pids) };
+  return { count, seconds: (performance.now() - began) / 1000, serverUs: (cpu() - cpuBefore) * 1e6, ...residentMib(serverPids) };
 }
 
 /** How long the requests of a remoting client take during `work`. They start on a schedule, so a stall counts for each one that it delays. */
@@ -93,57 +94,39 @@ async function bystander({ address }, work) {
   return { sendMs: p99(0), heartbeatMs: p99(1) };
 }
 
-async function crowdedRound(load, contestant) {
-  let figures;
-  const waits = await bystander(contestant, async () => (figures = await round(load, contestant, Math.ceil(options.messages / 2), 1024)));
-  return { ...figures, ...waits };
+async function crowdedTurn(contestant) {
+  let totals;
+  const waits = await bystander(contestant, async () => (totals = await turn(contestant, Number(options.messages), 1024)));
+  return { ...totals, ...waits };
 }
 
-async function fullRound(load, contestant) {
-  const figures = await round(load, contestant, options.messages);
-  const single = await round(load, contestant, Math.ceil(options.messages / 4), 1);
-  return { ...(await crowdedRound(load, contestant)), ...figures, singleCpu: single.cpu };
+const singleTurn = (contestant) => turn(contestant, Math.ceil(options.messages / 4), 1);
+
+async function measure(contestants) {
+  const mainTurn = options.grpcProcess ? crowdedTurn : turn;
+  await warmUpAll(contestants, method, mainTurn);
+  const main = await inRotation(contestants, method.rounds, mainTurn);
+  const single = options.grpcProcess ? undefined : await inRotation(contestants, method.fewRounds, singleTurn);
+  const crowded = options.grpcProcess ? main : await inRotation(contestants, method.fewRounds, crowdedTurn);
+  return [
+    ['server CPU, µs a message', main, perItem('serverUs')],
+    ...(single === undefined ? [] : [['the same with one open call', single, perItem('serverUs')]]),
+    ['messages a second', main, rate, { other: NO_SLOWER }],
+    ['resident MiB', main, highest('all')],
+    ['the same without mapped files', main, highest('anonymous')],
+    ['beside 1,024 open calls: remoting send, p99 ms', crowded, medianOf('sendMs')],
+    ['beside 1,024 open calls: heartbeat, p99 ms', crowded, medianOf('heartbeatMs')],
+  ];
 }
 
 async function underLoad() {
-  const contestants = [];
-  const names = [...(options.other ? ['other'] : []), ...options.only.split(',')];
-  for (const name of names) contestants.push(await start(name));
-  if (options.node) for (const name of names) if (name !== 'apache') contestants.push(await start(name, resolvePath(options.node)));
-  const source = join(import.meta.dirname, 'grpc/SdkLoad.java');
-  const load = launch('the SDK', 'java', ['-XX:+UseSerialGC', `-Duser.home=${home}`, '-cp', classPath('client-java', '5.2.2'), source]);
-  for (const contestant of contestants) await warmUp(contestant.pids, () => round(load, contestant, options['warm-up']));
-  // The bystander takes other paths through the servers, which have to be compiled too.
-  for (const contestant of contestants) await crowdedRound(load, contestant);
-  for (let at = 0; at < options.rounds; at++) {
-    for (const one of at % 2 === 0 ? contestants : contestants.toReversed()) {
-      one.rounds.push(await (options.grpcProcess ? crowdedRound : fullRound)(load, one));
-    }
-  }
-  await Promise.all([load, ...contestants.map(({ server }) => server)].map((program) => program.kill()));
-  const first = tableOf(contestants.slice(0, names.length));
-  if (!options.node) return first;
-  const version = execFileSync(options.node, ['--version'], { encoding: 'utf8' }).trim();
-  return [...first, `\nOn Node ${version}:\n`, ...tableOf(names.map((name) => contestants.findLast((one) => one.name === name)))];
-}
-
-function tableOf(contestants) {
-  const row = (title, key) => {
-    const samples = contestants.map(({ rounds }) => rounds.map((figures) => figures[key]));
-    const ratios = samples.slice(0, -1).map((values) => median(values.map((value, at) => samples.at(-1)[at] / value)).toFixed(2));
-    return [title, ...samples.map((values) => ranged(values, whole)), ...ratios];
-  };
-  const rows = [
-    row('server CPU, µs a message', 'cpu'),
-    ...(options.grpcProcess ? [] : [row('the same with one open call', 'singleCpu')]),
-    row('messages a second', 'rate'),
-    row('resident MiB', 'all'),
-    row('the same without mapped files', 'anonymous'),
-    row('beside 1,024 open calls: remoting send, p99 ms', 'sendMs'),
-    row('beside 1,024 open calls: heartbeat, p99 ms', 'heartbeatMs'),
-  ];
-  const titles = contestants.map(({ name }) => ({ apache: 'Apache 5.5.1', other: 'other build' })[name] ?? name);
-  return table(['Median (range)', ...titles, ...titles.slice(0, -1).map((title) => `ratio to ${title}`)], rows);
+  const servers = [];
+  for (const name of [...options.only.split(','), ...(options.other ? ['other'] : [])]) servers.push(await start(name));
+  const jvm = ['-XX:+UseSerialGC', KEEP_COMPILER_THREADS, `-Duser.home=${home}`, '-cp', classPath('client-java', '5.2.2')];
+  const load = launch('the SDK', 'java', [...jvm, join(import.meta.dirname, 'grpc/SdkLoad.java')]);
+  const rows = await measure(servers.map((one) => ({ ...one, load, pids: [...one.serverPids, load.pid] })));
+  await Promise.all([load, ...servers.map(({ server }) => server)].map((program) => program.kill()));
+  return serverTable(titles, rows);
 }
 
 async function oneStart(grpcServerPort) {
@@ -165,17 +148,18 @@ async function startCost() {
 }
 
 const setUp = options.grpcProcess
-  ? { title: 'gRPC in its own process', flag: ' -- --grpcProcess', calls: '1,024', messages: options.messages / 2 }
-  : { title: 'gRPC', flag: '', calls: '64', messages: options.messages };
+  ? { title: 'gRPC in its own process', flag: ' -- --grpcProcess', calls: '1,024' }
+  : { title: 'gRPC', flag: '', calls: '64' };
 const ending = options.grpcProcess
   ? 'Our broker runs with `grpcProcess=true`, and its CPU time and memory include the parent process and both child processes.'
   : await startCost();
 const report = `# ${setUp.title}
 
 \`npm run bench:grpc${setUp.flag}\` on ${machine()}. Apache's Java SDK 5.2.2 sends, receives and singly acknowledges messages of 1 KiB with a key, a tag and a property, with ${setUp.calls} open calls.
-${options.rounds} rounds of ${whole(setUp.messages)} in turn, after at least ${whole(options['warm-up'])}. Apache runs proxy and broker in one JVM (\`${options.javaBroker}\`); its compiler threads and both name servers do not count.
+${methodText(method)}
+A turn has ${whole(options.messages)} messages. Apache runs proxy and broker in one JVM (\`${options.javaBroker}\`); its compiler threads and both name servers do not count.
 
-${(await underLoad()).join('\n')}
+${await underLoad()}
 
 ${ending}
 `;

@@ -4,7 +4,8 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { classPath, root } from './contestants.mjs';
-import { launch } from './processes.mjs';
+import { V8_FLAGS } from './method.mjs';
+import { KEEP_COMPILER_THREADS, launch } from './processes.mjs';
 
 /** Compiles and starts the program. Its virtual machine has enough memory to be no bottleneck, and equal settings for every contestant. */
 export async function startLoad(folder, nameServer) {
@@ -20,6 +21,7 @@ export async function startLoad(folder, nameServer) {
   const java = launch('load', 'java', [
     '-Xms1g',
     '-Xmx2g',
+    KEEP_COMPILER_THREADS,
     `-Duser.home=${folder}`,
     '-cp',
     `${conf}:${classes}:${client}`,
@@ -30,9 +32,11 @@ export async function startLoad(folder, nameServer) {
   return commanded(java);
 }
 
-/** Starts the same load with our client. @param options further options of the client */
-export function startOurLoad(nameServer, options = {}) {
-  return commanded(launch('our load', process.execPath, [join(root, 'bench/client-load.mjs'), nameServer, JSON.stringify(options)]));
+/** Starts the same load with the client of a built clone. @param options further options of the client */
+export function startOurLoad(nameServer, options = {}, clone = root) {
+  return commanded(
+    launch('our load', process.execPath, [...V8_FLAGS, join(clone, 'bench/client-load.mjs'), nameServer, JSON.stringify(options)]),
+  );
 }
 
 async function commanded(load) {

@@ -82,7 +82,7 @@ export function cpuSeconds(pids) {
 }
 
 /** The threads of a process whose names match, as arguments of `cpuSeconds`. */
-export function threadsNamed(pid, pattern) {
+function threadsNamed(pid, pattern) {
   const matches = (thread) => {
     try {
       return pattern.test(readFileSync(`/proc/${thread}/comm`, 'utf8'));
@@ -95,12 +95,15 @@ export function threadsNamed(pid, pattern) {
     .filter(matches);
 }
 
+/** A flag for each JVM, because the CPU time of a compiler thread can only be read while it lives. */
+export const KEEP_COMPILER_THREADS = '-XX:-UseDynamicNumberOfCompilerThreads';
+
 /** The part of `cpuSeconds` that Java's compilers have used. */
 const compilerSeconds = (pids) => cpuSeconds(pids.flatMap((pid) => threadsNamed(pid, /CompilerThre/)));
 
 export const cpuSecondsWithoutCompilers = (pids) => cpuSeconds(pids) - compilerSeconds(pids);
 
-export const WARM_UP_TURNS_MAX = 12;
+const WARM_UP_TURNS_MAX = 12;
 
 /**
  * Repeats a turn until Java's compilers take less than 5 % of the CPU time of the processes. No fixed time would do: on two busy cores Apache's

@@ -1,32 +1,34 @@
 // Compares how our broker and a warm Apache broker serve a backlog and an SQL92 filter: see README.md.
-// Usage: node bench/reads.mjs [<other built clone>] [--peers apache] [--parts backlog,sql] [--rounds n] [--quick] [--property-checksums] [--save name]
+// Usage: node bench/reads.mjs [--other <built clone>] [--peers apache] [--parts backlog,sql] [--rounds n] [--warm-up turns]
+//   [--quick] [--property-checksums] [--save name]
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
-import { choosePorts, contestants, requireBuilds, usual } from './contestants.mjs';
+import { choosePorts, contestants, requireBuilds, titles } from './contestants.mjs';
+import { NO_SLOWER, perItem, rate, serverTable } from './figures.mjs';
 import { preparedSends } from './light-load.mjs';
 import { startLoad } from './load.mjs';
-import { cpuSecondsWithoutCompilers, warmUp } from './processes.mjs';
-import { fixed, machine, median, ranged, table, whole } from './report.mjs';
+import { inRotation, methodFlags, methodOf, methodText, serverOptions, warmUpAll } from './method.mjs';
+import { cpuSecondsWithoutCompilers } from './processes.mjs';
+import { machine, whole } from './report.mjs';
 import { save } from './results.mjs';
 import { filtering, settings as sqlSettings } from './sql-filter.mjs';
 
-const { values: flags, positionals } = parseArgs({
-  allowPositionals: true,
+const { values: flags } = parseArgs({
   options: {
+    ...methodFlags,
     peers: { type: 'string', default: 'apache' },
     parts: { type: 'string', default: 'backlog,sql' },
-    rounds: { type: 'string', default: '5' },
-    quick: { type: 'boolean', default: false },
     'property-checksums': { type: 'boolean', default: false },
     save: { type: 'string' },
   },
 });
-const BACKLOG = flags.quick ? 60_000 : 200_000;
-const names = ['ours', ...(positionals.length === 0 ? [] : ['other']), ...flags.peers.split(',').filter(Boolean)];
+const method = methodOf(flags, { rounds: 12, warmUpTurns: 4 });
+const BACKLOG = flags.quick ? 10_000 : 200_000;
+const names = [...(flags.other === undefined ? [] : ['other']), 'ours', ...flags.peers.split(',').filter(Boolean)];
 requireBuilds(['ours']);
 const data = mkdtempSync(join(tmpdir(), 'rocketmq-reads-'));
 process.on('exit', () => rmSync(data, { recursive: true, force: true, maxRetries: 5 }));
@@ -37,8 +39,7 @@ async function start(name) {
   // Apache would refuse the sends that wait while its code is compiled.
   const settings = { ...sqlSettings, brokerFastFailureEnable: false, enabledAppendPropCRC: flags['property-checksums'] };
   const place = { folder: join(data, name), flush: 'ASYNC_FLUSH', ports: await choosePorts(), settings };
-  const server =
-    name === 'other' ? contestants.ours.start(usual, { ...place, cwd: resolve(positionals[0]) }) : contestants[name].start(usual, place);
+  const server = contestants[name].start({ ...serverOptions, other: flags.other }, place);
   const client = new ClientInstance({ namesrvAddr: server.nameServer, instanceName: name });
   await client.start();
   const producer = client.producer({ group: 'bench' });
@@ -48,12 +49,13 @@ async function start(name) {
   return { ...server, name, client, broker: server.pids[0] };
 }
 
-/** `prepare` fills a server, and returns a function that lets a new group read everything. Goals are ratios to Apache. */
+/** `prepare` fills a server, and returns a function that lets a new group read everything. */
 const parts = {
   backlog: {
-    rows: [
-      { title: 'Backlog to a push consumer, messages/s', figure: 'rate', goal: '≥ 1' },
-      { title: '… broker CPU µs for a message', figure: 'cpu', goal: '≤ 0.8' },
+    rounds: method.rounds,
+    rowsOf: (turns) => [
+      ['Backlog to a push consumer, messages/s', turns, rate, { apache: { least: 1 }, other: NO_SLOWER }],
+      ['… broker CPU µs for a message', turns, perItem('brokerUs'), { apache: { most: 0.8 } }],
     ],
     loadPids: [java?.pid],
     async prepare({ brokerPort, nameServer }) {
@@ -66,9 +68,10 @@ const parts = {
     },
   },
   sql: {
-    rows: [
-      { title: 'SQL92 evaluations/s', figure: 'rate', goal: '≥ 0.9' },
-      { title: '… broker CPU µs for an evaluation', figure: 'cpu', goal: '≤ 1' },
+    rounds: method.fewRounds,
+    rowsOf: (turns) => [
+      ['SQL92 evaluations/s', turns, rate, { apache: { least: 0.9 }, other: NO_SLOWER }],
+      ['… broker CPU µs for an evaluation', turns, perItem('brokerUs'), { apache: { most: 1 } }],
     ],
     loadPids: [],
     async prepare({ client }) {
@@ -78,49 +81,31 @@ const parts = {
   },
 };
 
-/** @returns a function that measures one turn */
-async function warmTurnOf(part, server) {
-  const read = await part.prepare(server);
-  const turn = async () => {
-    const before = cpuSecondsWithoutCompilers([server.broker]);
-    const { count, seconds } = await read();
-    console.error(`${part.rows[0].title}, ${server.name}: ${whole(count / seconds)}`);
-    return { rate: count / seconds, cpu: ((cpuSecondsWithoutCompilers([server.broker]) - before) / count) * 1e6 };
-  };
-  await warmUp([server.broker, ...part.loadPids], turn);
-  await turn();
-  return turn;
+async function turn({ broker, read }) {
+  const before = cpuSecondsWithoutCompilers([broker]);
+  const { count, seconds } = await read();
+  return { count, seconds, brokerUs: (cpuSecondsWithoutCompilers([broker]) - before) * 1e6 };
 }
 
-async function rowsOf(part, servers) {
-  const entries = [];
-  for (const server of servers) entries.push({ turn: await warmTurnOf(part, server), turns: [] });
-  for (let round = 0; round < Number(flags.rounds); round++)
-    for (const { turn, turns } of round % 2 === 0 ? entries : entries.toReversed()) turns.push(await turn());
-  return part.rows.map(({ title, figure, goal }) => {
-    const [own, ...peers] = entries.map(({ turns }) => turns.map((turn) => turn[figure]));
-    const shown = (values) => (figure === 'rate' ? whole : fixed)(median(values));
-    return [
-      title,
-      shown(own),
-      ...peers.flatMap((values) => [shown(values), ranged(values.map((value, round) => own[round] / value))]),
-      goal,
-    ];
-  });
+async function measure(part, servers) {
+  const filled = [];
+  for (const server of servers) filled.push({ ...server, pids: [server.broker, ...part.loadPids], read: await part.prepare(server) });
+  await warmUpAll(filled, method, turn);
+  return part.rowsOf(await inRotation(filled, part.rounds, turn));
 }
 
 const servers = [];
 for (const name of names) servers.push(await start(name));
 const rows = [];
-for (const name of flags.parts.split(',')) rows.push(...(await rowsOf(parts[name], servers)));
-const peerHeads = { apache: [contestants.apache.title, 'ratio'], other: ['other build', 'ratio to the other build'] };
+for (const name of flags.parts.split(',')) rows.push(...(await measure(parts[name], servers)));
 const report = `# Backlog and filters
 
 \`node bench/reads.mjs\` on ${machine()}.
 
-Medians of ${flags.rounds} rounds, with the range of the ratios. The backlog has ${whole(BACKLOG)} messages. Property checksums are ${flags['property-checksums'] ? 'on' : 'off'}.
+${methodText(method)}
+The backlog has ${whole(BACKLOG)} messages. Property checksums are ${flags['property-checksums'] ? 'on' : 'off'}.
 
-${table(['', 'ours', ...names.slice(1).flatMap((name) => peerHeads[name]), 'goal'], rows).join('\n')}
+${serverTable(titles, rows)}
 `;
 console.log(report);
 if (flags.save !== undefined) await save(flags.save, report);

@@ -1,5 +1,5 @@
 // Compares our servers with Apache's under the same Java load, and our client with Java's: see README.md.
-// Usage: npm run bench -- [--only apache,ours,embedded] [--quick] [--rounds n] [--seconds n] [--warmup n] [--save name] …
+// Usage: npm run bench -- [--only apache,ours,embedded] [--other <built clone>] [--quick] [--rounds n] [--warm-up turns] [--seconds n] [--save name] …
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,17 +7,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { argsOf, choosePorts, contestants, requireBuilds, usual } from './contestants.mjs';
 import { startLoad, startOurLoad } from './load.mjs';
-import { cpuSeconds, residentMib, WARM_UP_TURNS_MAX, warmUp, watchMemory } from './processes.mjs';
+import { announce, inRotation, methodFlags, methodOf, serverOptions, V8_FLAGS, warmUpAll } from './method.mjs';
+import { cpuSeconds, residentMib, watchMemory } from './processes.mjs';
 import { save } from './results.mjs';
 import { report } from './run-report.mjs';
 
 const { values: flags } = parseArgs({
   options: {
+    ...methodFlags,
     only: { type: 'string', default: 'apache,ours,embedded' },
-    quick: { type: 'boolean', default: false },
-    rounds: { type: 'string', default: '5' },
     seconds: { type: 'string' },
-    warmup: { type: 'string' },
     settle: { type: 'string' },
     backlog: { type: 'string' },
     senders: { type: 'string', default: '64' },
@@ -33,31 +32,32 @@ const { values: flags } = parseArgs({
   },
 });
 const number = (name, usual, quick) => Number(flags[name] ?? (flags.quick ? quick : usual));
+const method = methodOf(flags, { rounds: 12, warmUpTurns: 4 });
 const options = {
+  ...serverOptions,
+  other: flags.other,
   data: mkdtempSync(join(flags.data ?? tmpdir(), 'rocketmq-bench-')),
-  rounds: Number(flags.rounds),
-  seconds: number('seconds', 4, 2),
-  warmup: number('warmup', 10, 3),
-  settle: number('settle', 8, 3),
-  backlog: number('backlog', 200_000, 60_000),
+  seconds: number('seconds', 2, 1),
+  settle: number('settle', 8, 1),
+  backlog: number('backlog', 200_000, 5000),
   senders: Number(flags.senders),
   size: Number(flags.size),
   rate: Number(flags.rate),
   broker: flags.broker,
   namesrv: flags.namesrv,
-  nodeArgs: [...usual.nodeArgs, ...argsOf(flags['node-args'])],
+  nodeArgs: [...V8_FLAGS, ...usual.nodeArgs, ...argsOf(flags['node-args'])],
   javaBroker: flags['java-broker'],
   javaNamesrv: flags['java-namesrv'],
 };
 
-const { senders, size, seconds, warmup, backlog, rate } = options;
-const names = flags.only.split(',');
+const { senders, size, seconds, backlog, rate } = options;
+const names = [...flags.only.split(','), ...(flags.other === undefined ? [] : ['other'])];
 requireBuilds(names);
 process.on('exit', () => rmSync(options.data, { recursive: true, force: true, maxRetries: 5 }));
 const java = await startLoad(join(options.data, 'load'), '');
-/** For each contestant and kind of work, the figures of all rounds. */
-const results = Object.fromEntries(names.map((name) => [name, {}]));
-const note = (name, work, figures) => (results[name][work] ??= []).push(figures);
+/** For each kind of work, the turns by the name of the contestant. */
+const results = { starts: Object.fromEntries(names.map((name) => [name, []])) };
+let groups = 0;
 
 /** Starts a contestant on an empty folder and waits for the first acknowledged message. */
 async function start(name, flush) {
@@ -82,69 +82,69 @@ async function withServers(flush, work) {
   // Apache comes last, because its compilers stay busy after the start.
   for (const name of names.toSorted().reverse()) servers.push(await start(name, flush));
   await sleep(options.settle * 1000);
-  for (const { name, startMs, pids } of servers) note(name, 'start', { startMs, memory: residentMib(pids) });
+  for (const { name, startMs, pids } of servers) results.starts[name].push({ startMs, ...residentMib(pids) });
   await work?.(servers);
   await Promise.all(servers.map(stop));
 }
 
+/** A contestant is a server together with the program that loads it. */
+const pairOf = (name, server, load) => ({ name, server, load, pids: [...server.pids, load.pid] });
+const underJava = (servers) => servers.map((server) => pairOf(server.name, server, java));
+
 /** Runs one command of a load program. @returns its answer, with the processor times and the memory of the server */
-async function measured(server, load, words) {
+async function measured({ server, load }, words) {
   await java.run('connect', server.nameServer);
   const pids = [server.pids, [load.pid]];
   const [before, endWatch] = [pids.map(cpuSeconds), watchMemory(server.pids)];
   const result = await load.run(...words);
-  const [serverCpu, clientCpu] = pids.map((some, at) => ((cpuSeconds(some) - before[at]) / result.count) * 1e6);
-  return { ...result, memory: endWatch(), serverCpu, clientCpu };
+  const [serverUs, clientUs] = pids.map((some, at) => (cpuSeconds(some) - before[at]) * 1e6);
+  return { ...result, ...endWatch(), serverUs, clientUs };
 }
 
-/** The speed of a machine drifts, so servers and clients take short turns. The rounds of the warm-up have numbers below 1. */
-async function inTurns(turns, work, wordsOf) {
-  for (const { server, client, load } of turns)
-    await warmUp([...server.pids, load.pid], (count) => measured(server, load, wordsOf(-count, client)));
-  for (let round = 1; round <= options.rounds; round++) {
-    for (const { server, client, load } of turns) {
-      const figures = await measured(server, load, wordsOf(round, client));
-      console.error(`${work}, round ${round}, ${client} → ${server.name}: ${Math.round(figures.rate)}/s`);
-      note(server.name, `${client} ${work}`, figures);
-    }
-  }
+const send = (pair) => measured(pair, ['send', 'bench', senders, seconds, size]);
+const drain = (pair) => measured(pair, ['drain', 'backlog', `drain-${++groups}`, backlog]);
+
+/** A consumer that starts before its topic has a route would wait for 30 s, so each topic is created one turn ahead. */
+async function createNextTopic(pair) {
+  pair.nextTopic = `paced-${++groups}`;
+  await measured(pair, ['fill', pair.nextTopic, 1, 1, size]);
 }
 
-const byJava = (servers) => servers.map((server) => ({ server, client: 'java', load: java }));
-const sends = (round, client) => ['send', 'bench', senders, client === 'java' ? (round < 1 ? warmup : seconds) : seconds / 2, size];
+async function pace(pair, perSecond = rate) {
+  const topic = pair.nextTopic;
+  await createNextTopic(pair);
+  return measured(pair, ['pace', topic, topic, perSecond, seconds, size]);
+}
+
+async function compare(work, pairs, { rounds, turn, warmUpTurn = turn }) {
+  announce(`measuring ${work}`);
+  await warmUpAll(pairs, method, warmUpTurn);
+  results[work] = await inRotation(pairs, rounds, turn);
+}
+
+async function compareClients(server) {
+  const ourClient = async (name, ...settings) => pairOf(name, server, await startOurLoad(server.nameServer, ...settings));
+  const pairs = [pairOf('java', server, java), await ourClient('node')];
+  if (flags.other !== undefined) pairs.push(await ourClient('other', {}, flags.other));
+  await compare('clientSends', [...pairs, await ourClient('traced', { enableMsgTrace: true })], { rounds: method.fewRounds, turn: send });
+  // This backlog compares the clients. reads.mjs compares the brokers.
+  await measured(pairs[0], ['fill', 'backlog', senders, backlog, size]);
+  await compare('drains', pairs, { rounds: method.fewRounds, turn: drain });
+}
 
 // The load program loads its classes in this start, which therefore does not count.
 await stop(await start(names.at(-1), 'ASYNC_FLUSH'));
 await withServers('ASYNC_FLUSH', async (servers) => {
-  const [turns, traced] = [byJava(servers), []];
-  const withOurClient = servers.filter(({ name }) => name !== 'embedded');
-  for (const server of withOurClient) {
-    turns.push({ server, client: 'node', load: await startOurLoad(server.nameServer) });
-    if (server.name === 'ours')
-      traced.push({ server, client: 'traced', load: await startOurLoad(server.nameServer, { enableMsgTrace: true }) });
-  }
-  await inTurns([...turns, ...traced], 'async', sends);
-  for (const server of servers) {
-    // A consumer that starts before its topic exists would wait 30 s for the route.
-    for (let round = 1 - WARM_UP_TURNS_MAX; round <= options.rounds; round++)
-      await measured(server, java, ['fill', `paced-${round}`, 1, 1, size]);
-  }
-  // This backlog compares the clients. reads.mjs compares the brokers.
-  for (const server of withOurClient) await measured(server, java, ['fill', 'backlog', senders, backlog, size]);
-  const drains = turns.filter(({ server }) => withOurClient.includes(server));
-  await inTurns(drains, 'drain', (round, client) => ['drain', 'backlog', `drain-${client}-${round}`, backlog]);
-  await inTurns(byJava(servers), 'pace', (round) => [
-    'pace',
-    `paced-${round}`,
-    `paced-${round}`,
-    round < 1 ? 8 * rate : rate,
-    seconds,
-    size,
-  ]);
+  const pairs = underJava(servers);
+  for (const pair of pairs) await createNextTopic(pair);
+  await compare('sends', pairs, { rounds: method.rounds, turn: send });
+  await compare('pace', pairs, { rounds: method.rounds, turn: pace, warmUpTurn: (pair) => pace(pair, 8 * rate) });
+  const ours = servers.find(({ name }) => name === 'ours');
+  if (ours !== undefined) await compareClients(ours);
 });
-await withServers('SYNC_FLUSH', (servers) => inTurns(byJava(servers), 'sync', sends));
-await withServers('ASYNC_FLUSH');
-const text = report(results, options);
+await withServers('SYNC_FLUSH', (servers) => compare('syncSends', underJava(servers), { rounds: method.fewRounds, turn: send }));
+while (results.starts[names[0]].length < method.fewRounds) await withServers('ASYNC_FLUSH');
+const text = report(results, method, options);
 console.log(text);
 if (flags.save !== undefined) await save(flags.save, text);
 process.exit(0);

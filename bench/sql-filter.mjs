@@ -60,7 +60,7 @@ async function consume(instance, topic, { group, wanted, concurrency = 20 }) {
 /** Fills a topic. @returns a function that reads it with a new group, and returns the number of evaluations and their seconds */
 export async function filtering(instance, quick) {
   const topic = 'bench-filtered';
-  const countPerQueue = quick ? 50_000 : 250_000;
+  const countPerQueue = quick ? 5000 : 250_000;
   const count = QUEUES * countPerQueue;
   await fill(instance, topic, countPerQueue);
   return async (group) => ({ count, seconds: await consume(instance, topic, { group, wanted: count / WANTED_EACH }) });

@@ -252,7 +252,7 @@ public final class Load {
         long lost = total + 1 - errors.get() - received.get();
         consumer.shutdown();
         producer.shutdown();
-        return String.format(Locale.ROOT, "{\"count\":%d,\"errors\":%d,\"missing\":%d,\"rate\":%.0f,%s}", latency.count(), errors.get(), lost, total / took, latency);
+        return String.format(Locale.ROOT, "{\"count\":%d,\"errors\":%d,\"missing\":%d,\"seconds\":%.3f,%s}", total, errors.get(), lost, took, latency);
     }
 
     /** With the key, tag and property of labels.mjs. */

@@ -93,8 +93,9 @@ async function ourConsumer() {
   }
   Injectable()(Listens);
   if (name === 'interceptor') UseInterceptors({ intercept: (_, next) => next.handle() })(Listens);
+  const limit = name === 'timeout' ? { handlerTimeoutMs: 30_000 } : {};
   // `consumeMessageBatchMaxSize` stays 1: a call and an acknowledgement for each message.
-  decorate(Listens, 'take', RocketMQListener({ topic: TOPIC, group: 'bench', consumeFrom: 'first', concurrency: PREFETCH }));
+  decorate(Listens, 'take', RocketMQListener({ topic: TOPIC, group: 'bench', consumeFrom: 'first', concurrency: PREFETCH, ...limit }));
   class App {}
   Module({ imports: [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: address })], providers: [Listens] })(App);
   return { app: await NestFactory.createApplicationContext(App, quiet), load };

@@ -1,44 +1,59 @@
-// Prints the contestants as a table, and the ratios between their turns of the same round.
-import { machine, median, ranged, table, whole } from '../report.mjs';
+// Prints the contestants as a table, and the ratios between them.
+import { figureCell, highest, medianOf, NO_SLOWER, perItem, rate, ratioCell, sumCell, sumOf } from '../figures.mjs';
+import { machine, table } from '../report.mjs';
 
-const sum = (values) => values.reduce((total, value) => total + value);
-const fixed = (digits) => (value) => value.toFixed(digits);
+const ROLES = ['producer', 'consumer', 'server'];
+const CONSUMER_MIB_GOAL = { most: 135 };
 
-const rate = { title: 'messages/s', of: (turn) => turn.perSecond, show: whole };
-const cpu = { title: 'CPU µs per message', of: (turn) => sum(turn.cpuUs), show: fixed(1), parts: 'cpuUs' };
-const consumerCpu = { title: 'CPU of the consumer', of: (turn) => turn.cpuUs[1] };
-const p50 = { title: 'p50 ms', of: (turn) => turn.p50Ms, show: fixed(2) };
-const p99 = { title: 'p99 ms', of: (turn) => turn.p99Ms, show: fixed(2) };
-const memory = { title: 'memory MiB', of: (turn) => sum(turn.memoryMib), show: whole, parts: 'memoryMib' };
-const columns = [rate, cpu, p50, p99, memory];
-
-function cell(turns, { of, show, parts }) {
-  const terms = turns[0][parts]?.map((_, at) => show(median(turns.map((turn) => turn[parts][at]))));
-  return ranged(turns.map(of), show) + (terms === undefined ? '' : `: ${terms.join(' + ')}`);
-}
+// `load` names the turns from which a figure is taken.
+const summed = (title, terms) => ({ title, load: 'full', figure: sumOf(terms), terms });
+const speed = { title: 'messages/s', load: 'full', figure: rate };
+const cpu = summed(
+  'CPU µs per message',
+  ROLES.map((role) => perItem(`${role}Us`)),
+);
+const memory = summed(
+  'memory MiB',
+  ROLES.map((role) => highest(`${role}Mib`)),
+);
+const p50 = { title: 'p50 ms', load: 'steady', figure: medianOf('p50Ms') };
+const p99 = { title: 'p99 ms', load: 'steady', figure: medianOf('p99Ms') };
+const consumerCpu = { title: 'CPU of the consumer', load: 'full', figure: perItem('consumerUs') };
+const consumerMemory = { title: 'memory of the consumer', load: 'full', figure: highest('consumerMib') };
+const columns = [speed, cpu, p50, p99, memory];
 
 function ratios(contestants) {
-  const { rocketmq, autoBatch, interceptor, other, golevelup } = Object.fromEntries(contestants.map((one) => [one.name, one]));
-  const speed = ({ turns }) => median(turns.map(rate.of));
-  const [fastest] = contestants.filter(({ durable }) => durable).sort((a, b) => speed(b) - speed(a));
+  const { rocketmq, interceptor, timeout, other, golevelup } = Object.fromEntries(contestants.map((one) => [one.name, one]));
+  const durablePeers = contestants.filter(({ durable }) => durable).sort((a, b) => rate(b.full) - rate(a.full));
+  const [fastest] = durablePeers;
   const pairs = [
-    ...[rocketmq, autoBatch].flatMap((ours) => [cpu, p50].map((measure) => [measure, ours, other])),
-    [consumerCpu, interceptor, rocketmq, '≤', 2],
-    [rate, rocketmq, fastest, '≥', 1.5],
-    [cpu, rocketmq, fastest, '≤', 0.7],
-    [p99, rocketmq, fastest, '≤', 1],
-    [memory, rocketmq, golevelup, '≤', 1],
+    [speed, rocketmq, other, NO_SLOWER],
+    // This goal applies to a comparison with 0.7.0.
+    [consumerCpu, rocketmq, other, { most: 0.8 }],
+    ...[consumerMemory, cpu, p50].map((measure) => [measure, rocketmq, other]),
+    [consumerCpu, interceptor, rocketmq, { most: 2 }],
+    [consumerCpu, timeout, rocketmq, { most: 1.3 }],
+    ...durablePeers.map((peer) => [speed, rocketmq, peer, { least: 1.5 }]),
+    [cpu, rocketmq, fastest, { most: 0.7 }],
+    [p99, rocketmq, fastest, { most: 1 }],
+    [memory, rocketmq, golevelup, { most: 1 }],
   ];
-  return pairs.flatMap(([{ title, of }, ours, peer, sign, goal]) => {
-    if (ours === undefined || peer === undefined) return [];
-    const values = ours.turns.map((turn, round) => of(turn) / of(peer.turns[round]));
-    const isMet = sign === '≤' ? median(values) <= goal : median(values) >= goal;
-    return [[`${title}: ${ours.title} to ${peer.title}`, ranged(values, fixed(2)), sign ? `${sign} ${goal} ${isMet ? '✓' : '✗'}` : '']];
-  });
+  return pairs.flatMap(([{ title, load, figure }, ours, peer, goal]) =>
+    ours && peer ? [[`${title}: ${ours.title} to ${peer.title}`, ratioCell(figure, ours[load], peer[load], goal)]] : [],
+  );
 }
 
+/** @param contestants each with its turns at `full` and at `steady` load */
 export function report(contestants, method) {
-  const rows = contestants.map(({ title, turns }) => [title, ...columns.map((column) => cell(turns, column))]);
-  const tables = [table(['', ...columns.map(({ title }) => title)], rows), table(['', 'ratio', 'goal'], ratios(contestants))];
-  return ['# Nest applications', machine(), method, ...tables.map((lines) => lines.join('\n'))].join('\n\n');
+  const rows = contestants.map((one) => [
+    one.title,
+    ...columns.map(({ load, figure, terms }) => (terms === undefined ? figureCell(figure, one[load]) : sumCell(terms, one[load]))),
+  ]);
+  const tables = [table(['', ...columns.map(({ title }) => title)], rows), table(['', 'ratio'], ratios(contestants))];
+  const ending = contestants
+    .filter(({ name }) => name === 'rocketmq')
+    .map(
+      ({ full }) => `The highest resident size of our consumer in MiB was ${figureCell(consumerMemory.figure, full, CONSUMER_MIB_GOAL)}.`,
+    );
+  return ['# Nest applications', machine(), method, ...tables.map((lines) => lines.join('\n')), ...ending].join('\n\n');
 }

@@ -1,10 +1,12 @@
 // Runs the same two Nest applications on our transport and on others, with their real servers. ../README.md lists requirements and method.
-// Usage: node bench/nest/run.mjs [--other <built clone>] [--only rocketmq,golevelup] [--seconds 3] [--rounds 5] [--node-args '…'] [--save <name>]
+// Usage: node bench/nest/run.mjs [--other <built clone>] [--only rocketmq,golevelup] [--quick] [--rounds n] [--warm-up turns]
+//   [--seconds <per turn>] [--node-args '…'] [--save <name>]
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { argsOf } from '../contestants.mjs';
+import { inRotation, methodFlags, methodOf, methodText, V8_FLAGS, warmUpAll } from '../method.mjs';
 import { cpuSeconds, watchMemory } from '../processes.mjs';
 import { save } from '../results.mjs';
 import { install, startApplication } from './children.mjs';
@@ -16,10 +18,11 @@ const PACKAGES = [HERE, join(HERE, 'nest-11')];
 const RATE = 1000;
 const text = (fallback) => ({ type: 'string', default: fallback });
 const { values } = parseArgs({
-  options: { other: text(), only: text(), seconds: text('3'), rounds: text('5'), 'node-args': text(''), save: text() },
+  options: { ...methodFlags, only: text(), seconds: text('1'), 'node-args': text(''), save: text() },
 });
-const execArgv = argsOf(values['node-args']);
-const [seconds, rounds] = [values.seconds, values.rounds].map(Number);
+const method = methodOf(values, { rounds: 16, warmUpTurns: 8 });
+const execArgv = [...V8_FLAGS, ...argsOf(values['node-args'])];
+const seconds = Number(values.seconds);
 const cleanUps = [];
 
 function temporaryFolder(parent) {
@@ -43,7 +46,7 @@ function family(pid) {
   return [pid, ...children.flatMap(family)];
 }
 
-/** Starts the server and both applications, and warms them up. */
+/** Starts the server and both applications. */
 async function start(name, stack) {
   const { address, processes, stop } = await stack.server(temporaryFolder(tmpdir()), stack.clone);
   cleanUps.push(stop ?? (() => Promise.all(processes.map((server) => server.kill()))));
@@ -56,18 +59,21 @@ async function start(name, stack) {
   };
   // The first messages create the topic, which the consumer has to find before a backlog grows.
   await transfer({ seconds: seconds / 2, perSecond: RATE });
-  for (let turn = 0; turn < 3; turn += 1) await transfer({ seconds });
-  return { ...stack, name, transfer, pids: [[producer.pid], [consumer.pid], processes.flatMap(({ pid }) => family(pid))], turns: [] };
+  const roles = { producer: [producer.pid], consumer: [consumer.pid], server: processes.flatMap(({ pid }) => family(pid)) };
+  return { ...stack, name, transfer, roles, pids: roles.server };
 }
 
-/** `cpuUs` and `memoryMib` have a value each for producer, consumer and server. */
-async function takeTurn({ transfer, pids }) {
-  const [memories, before, beganMs] = [pids.map(watchMemory), pids.map(cpuSeconds), performance.now()];
-  const { count } = await transfer({ seconds });
-  const perSecond = (count / (performance.now() - beganMs)) * 1000;
-  const cpuUs = pids.map((some, at) => ((cpuSeconds(some) - before[at]) / count) * 1e6);
-  const memoryMib = memories.map((highest) => highest().all);
-  return { perSecond, cpuUs, memoryMib, ...(await transfer({ seconds, perSecond: RATE })) };
+/** @returns a function that ends the measurement, and returns the CPU time and the highest memory of the role's processes */
+function watch([role, pids]) {
+  const [endWatch, before] = [watchMemory(pids), cpuSeconds(pids)];
+  return () => ({ [`${role}Us`]: (cpuSeconds(pids) - before) * 1e6, [`${role}Mib`]: endWatch().all });
+}
+
+/** Without `perSecond`, the turn runs at full load. */
+async function takeTurn({ transfer, roles }, perSecond) {
+  const [watches, beganMs] = [Object.entries(roles).map(watch), performance.now()];
+  const result = await transfer({ seconds, perSecond });
+  return Object.assign(result, { seconds: (performance.now() - beganMs) / 1000 }, ...watches.map((end) => end()));
 }
 
 for (const cwd of PACKAGES) install(cwd);
@@ -78,18 +84,18 @@ const contestants = [];
 try {
   if (values.other !== undefined) contestants.push(await start('other', otherBuild(resolve(values.other))));
   for (const name of names) contestants.push(await start(name, stacks[name]));
-  for (let round = 1; round <= rounds; round += 1) {
-    console.error(`round ${round} of ${rounds}`);
-    for (const contestant of contestants) contestant.turns.push(await takeTurn(contestant));
-  }
+  await warmUpAll(contestants, method, takeTurn);
+  const full = await inRotation(contestants, method.rounds, takeTurn);
+  const steady = await inRotation(contestants, method.fewRounds, (one) => takeTurn(one, RATE));
+  for (const one of contestants) Object.assign(one, { full: full[one.name], steady: steady[one.name] });
 } finally {
   for (const cleanUp of cleanUps.reverse()) await cleanUp();
 }
 const nestIn = (folder) => JSON.parse(readFileSync(join(folder, 'node_modules/@nestjs/core/package.json'), 'utf8')).version;
 const summary = report(
   contestants,
-  `Median and range of ${rounds} rounds, each up to ${seconds} s at full load and ${seconds} s at ${RATE}/s; Nest ${PACKAGES.map(nestIn).join(', for golevelup ')}; ` +
-    `all applications started as \`${['node', ...execArgv].join(' ')}\`. Sums are producer + consumer + server.`,
+  `${methodText(method)} A turn sends for ${seconds} s, at full load or at ${RATE}/s. The applications use Nest ${PACKAGES.map(nestIn).join(', and golevelup uses ')}. ` +
+    `They were started as \`${['node', ...execArgv].join(' ')}\`. Sums are producer + consumer + server.`,
 );
 console.log(summary);
 if (values.save !== undefined) await save(values.save, summary);

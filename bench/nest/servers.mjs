@@ -4,7 +4,8 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import { argsOf, choosePorts, properties, root, writeConf } from '../contestants.mjs';
-import { freePorts, launch } from '../processes.mjs';
+import { V8_FLAGS } from '../method.mjs';
+import { freePorts, KEEP_COMPILER_THREADS, launch } from '../processes.mjs';
 
 const START_MS = 60_000;
 const HERE = dirname(import.meta.filename);
@@ -33,7 +34,7 @@ async function rocketmq(folder, clone) {
   const ports = await choosePorts();
   const confFiles = writeConf({ folder, ports, flush: 'ASYNC_FLUSH' });
   const { scripts } = JSON.parse(readFileSync(join(clone, 'package.json'), 'utf8'));
-  const argsFor = (kind) => [...argsOf(scripts[kind].replace(/^(exec )?node /, '')), '-c', confFiles[kind]];
+  const argsFor = (kind) => [...V8_FLAGS, ...argsOf(scripts[kind].replace(/^(exec )?node /, '')), '-c', confFiles[kind]];
   const processes = ['broker', 'namesrv'].map((kind) => launch(kind, process.execPath, argsFor(kind), { cwd: clone }));
   await Promise.all([listening(ports.namesrv, processes[1]), listening(ports.broker, processes[0])]);
   return { address: `127.0.0.1:${ports.namesrv}`, processes };
@@ -140,7 +141,7 @@ async function kafka(folder) {
     stdio: ['ignore', 'pipe', 'ignore'],
   }).trim();
   execFileSync('java', java('kafka.tools.StorageTool', 'format', '-t', id, '-c', file), { stdio: 'ignore' });
-  const server = launch('Kafka', 'java', ['-Xms256m', '-Xmx512m', ...java('kafka.Kafka', file)]);
+  const server = launch('Kafka', 'java', ['-Xms256m', '-Xmx512m', KEEP_COMPILER_THREADS, ...java('kafka.Kafka', file)]);
   await listening(port, server);
   await createTopic(client);
   return running(server, port);
@@ -153,6 +154,7 @@ export const otherBuild = (clone) => build('the other build', clone);
 /** Title, application program and server of each contestant. `durable` marks the peers whose messages survive a restart of the server. */
 export const stacks = {
   rocketmq: build('ours'),
+  timeout: build('ours with `handlerTimeoutMs`'),
   autoBatch: build('ours with `autoBatch`'),
   interceptor: build('ours with an interceptor'),
   golevelup: { title: '@golevelup/nestjs-rabbitmq', program: join(HERE, 'nest-11/golevelup.mjs'), server: rabbitmq, durable: true },

@@ -47,8 +47,10 @@ export function summaryOf(sections) {
     const text = sections.get(section) ?? '';
     const [ours, ...setups] = places.map((place) => figureIn(text, ...place));
     if (ours === undefined || setups.includes(undefined)) return [];
-    const peer = setups.sort((a, b) => numberOf(a) - numberOf(b)).at(better === 'higher' ? -1 : 0);
-    return [{ title, better, section, ours, peer, peerName, version: /^Version (\S+),/m.exec(text)[1] }];
+    const peer = setups.sort((a, b) => numberOf(a.figure) - numberOf(b.figure)).at(better === 'higher' ? -1 : 0);
+    const halfRatios = ours.halves?.map((half, at) => half / peer.halves[at]);
+    const [, version] = /^Version (\S+),/m.exec(text);
+    return [{ title, better, section, ours: ours.figure, peer: peer.figure, halfRatios, peerName, version }];
   });
 }
 

@@ -1,6 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { rate, serverTable } from '../../bench/figures.mjs';
 import { save } from '../../bench/results.mjs';
 
 describe('saving a benchmark', () => {
@@ -35,6 +36,23 @@ Method.
     await save('chain', report, folder);
     expect(read('results.md')).toContain('single listeners](#chains-of-transactions) | 400 | 300 (graphile-worker) |');
     expect(read('results.md')).toContain('batch listeners](#chains-of-transactions) | 800 | 1,100 (pg-boss) |');
+  });
+
+  function saveTurns(secondsByName) {
+    const turns = Object.entries(secondsByName).map(([name, all]) => [name, all.map((seconds) => ({ count: 6000, seconds }))]);
+    const row = ['messages a second', Object.fromEntries(turns), rate, { apache: { least: 1 } }];
+    return save('gRPC', `# gRPC\n\nMethod.\n\n${serverTable({ ours: 'ours', apache: 'Apache 5.5.1' }, [row])}`, folder);
+  }
+
+  it('divides sums, and accepts a run in which the machine slowed down for all contestants', async () => {
+    await saveTurns({ ours: [1, 3, 4, 4], apache: [1, 1, 2, 2] });
+    expect(read('results.md')).toContain('| 2,000 (3,000 / 1,500) | 4,000 (6,000 / 3,000) | 0.50 (0.50 / 0.50) |\n');
+    expect(read('results.md')).toContain('| [gRPC: messages/s](#grpc) | 2,000 | 4,000 (Apache 5.5.1) |');
+  });
+
+  it('saves nothing if a ratio of the chart differs between the halves of the run', async () => {
+    await expect(saveTurns({ ours: [2, 2], apache: [1, 1.12] })).rejects.toThrow('gRPC: messages/s: 0.50 and 0.56');
+    expect(read('results.md')).toBe(read('results.md', 'bench'));
   });
 
   it('replaces a section without goals and other builds, and updates summary and chart', async () => {

@@ -51,18 +51,17 @@ function request(isKeyed) {
   return app.request(payloadOf(lastId, isKeyed));
 }
 
-function atFullLoad({ seconds, isKeyed }) {
-  const endMs = nowMs() + seconds * 1000;
+function atFullLoad({ count, isKeyed }) {
   const isAhead = () => tally.begun - tally.timesMs.length / endsPerChain >= OPEN_MAX / processes;
   const lane = async () => {
-    while (nowMs() < endMs) await (isAhead() ? sleep(PAUSE_MS) : request(isKeyed));
+    while (tally.begun < count / processes) await (isAhead() ? sleep(PAUSE_MS) : request(isKeyed));
   };
   return Promise.all(Array.from({ length: REQUESTS / processes }, lane));
 }
 
-async function atRate({ seconds, perSecond, isKeyed }) {
+async function atRate({ count, perSecond, isKeyed }) {
   const [requests, beganMs] = [[], nowMs()];
-  for (let at = index; at < seconds * perSecond; at += processes) {
+  for (let at = index; at < count; at += processes) {
     await sleep(Math.max(0, beganMs + (at * 1000) / perSecond - nowMs()));
     requests.push(request(isKeyed));
   }

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientInstance } from 'rocketmq-core/client';
-import { choosePorts, contestants as servers, requireBuilds, usual } from '../../contestants.mjs';
+import { choosePorts, contestants as servers, requireBuilds } from '../../contestants.mjs';
+import { serverOptions } from '../../method.mjs';
 import { cpuSeconds } from '../../processes.mjs';
 import { median } from '../../report.mjs';
 import { startApplication } from '../children.mjs';
@@ -30,7 +31,7 @@ async function retry(attempt) {
 async function startBroker(clone, listeners, cleanUps) {
   requireBuilds(['ours']);
   const folder = mkdtempSync(join(tmpdir(), 'bench-chain-'));
-  const broker = servers.ours.start(usual, { folder, cwd: clone, flush: 'SYNC_FLUSH', ports: await choosePorts() });
+  const broker = servers.ours.start(serverOptions, { folder, cwd: clone, flush: 'SYNC_FLUSH', ports: await choosePorts() });
   cleanUps.push(() => rmSync(folder, { recursive: true, force: true }), ...broker.processes.map(({ kill }) => kill));
   const client = new ClientInstance({ namesrvAddr: broker.nameServer });
   try {
@@ -71,7 +72,7 @@ export async function deploy(settings, { postgres, port, execArgv, cleanUps }) {
   };
 }
 
-/** Begins chains for `turn.seconds`, and waits until all of them have ended. */
+/** Begins `turn.count` chains, and waits until all of them have ended. */
 export async function runChains(deployment, turn) {
   const { name, askAll, endsPerChain } = deployment;
   await askAll('reset');
@@ -83,18 +84,18 @@ export async function runChains(deployment, turn) {
   deployment.chains += count;
   return {
     count,
-    perSecond: (1000 * count) / (Math.max(...tallies.map(({ endedMs }) => endedMs)) - beganMs),
+    seconds: (Math.max(...tallies.map(({ endedMs }) => endedMs)) - beganMs) / 1000,
     medianMs: median(tallies.flatMap(({ timesMs }) => timesMs)),
-    roundTrips: sum(tallies.map(({ roundTrips }) => roundTrips)) / count,
+    roundTrips: sum(tallies.map(({ roundTrips }) => roundTrips)),
   };
 }
 
-/** Adds the CPU times of a chain to the result of `runChains`. */
+/** Adds the CPU times of the turn to the result of `runChains`. */
 export async function measureTurn(deployment, turn) {
   const before = deployment.cpuTimes();
   const result = await runChains(deployment, turn);
   await sleep(SETTLE_MS);
-  for (const [name, value] of Object.entries(deployment.cpuTimes())) result[name] = (value - before[name]) / result.count;
+  for (const [name, value] of Object.entries(deployment.cpuTimes())) result[name] = value - before[name];
   return result;
 }
 

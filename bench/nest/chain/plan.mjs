@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { root } from '../../contestants.mjs';
+import { medianOf, perItem, rate } from '../../figures.mjs';
 import { REQUESTS, WORKERS } from './workload.mjs';
 
 export const SINGLE_PEERS = ['graphile-worker'];
@@ -23,27 +24,33 @@ const contestants = {
 /** With this pool, no request or worker waits for a connection. */
 const near = { firstTopic: 'placed', library: 'pg', delayMs: 0, poolSize: REQUESTS + WORKERS + 2 };
 
-/** `figure` is the field of a turn that the part compares. Without `--only`, the `usual` contestants run, and another build runs as `twins`. */
+/** Each part compares one `figure`. Without `--only`, the `usual` contestants run, and another build runs as `twins`. */
 const parts = {
-  rate: { title: 'Chains/s at full load', setup: near, figure: 'perSecond', usual: Object.keys(contestants) },
+  rate: {
+    title: 'Chains/s at full load',
+    setup: near,
+    figure: rate,
+    isInChart: true,
+    usual: ['floor', 'keyed', 'ours', 'graphile-worker', 'batches', 'pg-boss', 'polling'],
+    twins: ['ours'],
+  },
   time: {
     title: 'Median ms of a chain at 20/s',
     setup: near,
     perSecond: 20,
-    figure: 'medianMs',
-    usual: ['ours', 'four', 'graphile-worker', 'batches', 'pg-boss'],
+    figure: medianOf('medianMs'),
+    usual: ['ours', 'graphile-worker', 'batches', 'pg-boss'],
   },
   distant: {
     title: 'Chains/s with a small pool',
     setup: { ...near, library: 'typeorm', delayMs: 2, poolSize: 10 },
-    figure: 'perSecond',
-    usual: ['ours', 'keyed', 'graphile-worker', 'batches', 'polling'],
-    twins: ['keyed'],
+    figure: rate,
+    usual: ['keyed', 'graphile-worker', 'batches', 'polling'],
   },
   groups: {
     title: 'Database CPU µs per event, five groups',
     setup: { ...near, firstTopic: 'announced' },
-    figure: 'databaseUs',
+    figure: perItem('databaseUs'),
     usual: ['ours', 'graphile-worker', 'batches', 'pg-boss', 'polling'],
   },
 };
@@ -61,7 +68,7 @@ function withTwin(contestant, clone) {
     title: title.replace('ours', 'the other build'),
     application: { ...application, clone: resolve(clone) },
   };
-  return [contestant, { ...contestant, ...twin }];
+  return [{ ...contestant, ...twin }, contestant];
 }
 
 /**

@@ -1,12 +1,12 @@
 // Compares the outbox and idempotent listeners with two job queues on one PostgreSQL server. ../../README.md describes the method.
 // Usage: node bench/nest/chain/run.mjs [--quick] [--only ours,pg-boss] [--parts rate,time,distant,groups] [--other <built clone>] [--save <name>]
-//   [--seconds 2] [--rounds 3] [--warm-up <chains per process>] [--library pg|typeorm|save] [--delay <ms>]
+//   [--chains <per turn>] [--rounds n] [--warm-up turns] [--library pg|typeorm|save] [--delay <ms>]
 // To profile: [--statements] prints the costliest statements, and [--node-args='…'] are the options of the applications.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { argsOf } from '../../contestants.mjs';
-import { sideBySide } from '../../database-parts.mjs';
+import { announce, inRotation, methodFlags, methodOf, methodText, V8_FLAGS, warmUpAll } from '../../method.mjs';
 import { fixed, whole } from '../../report.mjs';
 import { save } from '../../results.mjs';
 import { install } from '../children.mjs';
@@ -17,10 +17,9 @@ import { routeTo, startPostgres } from './postgres.mjs';
 import { goals, report } from './report.mjs';
 
 assert(parseInt(process.versions.node) >= 22, 'the peers need Node 22 or later: put `node scripts/ci/with-node.mjs 24` before the command');
-const texts = ['only', 'parts', 'other', 'save', 'seconds', 'rounds', 'warm-up', 'library', 'delay', 'node-args'];
-const flag = { type: 'boolean' };
+const texts = ['only', 'parts', 'save', 'chains', 'library', 'delay', 'node-args'];
 const { values } = parseArgs({
-  options: { quick: flag, statements: flag, ...Object.fromEntries(texts.map((name) => [name, { type: 'string' }])) },
+  options: { ...methodFlags, statements: { type: 'boolean' }, ...Object.fromEntries(texts.map((name) => [name, { type: 'string' }])) },
 });
 
 function numberOf(name, { min, usual, quick }) {
@@ -29,9 +28,9 @@ function numberOf(name, { min, usual, quick }) {
   return value;
 }
 
-const seconds = numberOf('seconds', { min: 0.01, usual: 2, quick: 1 });
-const rounds = numberOf('rounds', { min: 1, usual: 3, quick: 1 });
-const warmUpChains = numberOf('warm-up', { min: 0, usual: 4000, quick: 0 });
+const method = methodOf(values, { rounds: 12, warmUpTurns: 14 });
+const chains = numberOf('chains', { min: 1, usual: 600, quick: 40 });
+const execArgv = [...V8_FLAGS, ...argsOf(values['node-args'] ?? '')];
 const changes = {
   ...(values.library !== undefined && { library: named(libraries, values.library).name }),
   ...(values.delay !== undefined && { delayMs: numberOf('delay', { min: 0 }) }),
@@ -39,14 +38,12 @@ const changes = {
 const plan = planOf(values, changes);
 const versions = install(join(import.meta.dirname, '..'));
 
-const WARM_UP_TURN_SECONDS = 0.5;
+const STEADY_TURN_SECONDS = 2;
 const SETTINGS = ['fsync=on', 'synchronous_commit=on', 'max_connections=700', 'shared_buffers=512MB'];
 const PROFILING = ['shared_preload_libraries=pg_stat_statements', 'pg_stat_statements.track_planning=on'];
 const STATEMENTS = `SELECT datname, calls::int, total_plan_time::int AS plan_ms, total_exec_time::int AS run_ms,
   left(regexp_replace(query, '\\s+', ' ', 'g'), 70) AS query FROM pg_stat_statements JOIN pg_database ON oid = dbid
   ORDER BY total_plan_time + total_exec_time DESC LIMIT 20`;
-
-const announce = (text) => console.error(`${whole(process.uptime())} s: ${text}`);
 
 async function withCleanUps(work) {
   const cleanUps = [];
@@ -63,20 +60,21 @@ async function deployAll(parts, surroundings) {
   const deployments = new Map();
   for (const sharing of Map.groupBy(contestants.values(), ({ application }) => JSON.stringify(application)).values()) {
     const [{ name, application }] = sharing;
-    announce(`warming up ${name}`);
     const deployment = await deploy({ ...application, ...parts[0].setup, name: `${parts[0].name}-${name}` }, surroundings);
-    while (deployment.chains < warmUpChains * deployment.processes)
-      for (const { isKeyed } of sharing) await runChains(deployment, { seconds: WARM_UP_TURN_SECONDS, isKeyed });
+    const count = Math.ceil((chains * deployment.processes) / sharing.length);
+    await warmUpAll([deployment], method, async () => {
+      for (const { isKeyed } of sharing) await runChains(deployment, { count, isKeyed });
+    });
     for (const one of sharing) deployments.set(one.name, deployment);
   }
   return deployments;
 }
 
-function measurePart({ title, contestants, perSecond }, deployments) {
+function measurePart({ title, contestants, perSecond, isInChart }, deployments) {
   announce(`measuring: ${title}`);
-  const turns = new Map(contestants.map(({ name, isKeyed }) => [name, { perSecond, isKeyed }]));
-  return sideBySide(rounds, [...turns.keys()], (name, round) =>
-    measureTurn(deployments.get(name), { ...turns.get(name), seconds: round === 0 ? WARM_UP_TURN_SECONDS : seconds }),
+  const count = perSecond === undefined ? chains : perSecond * STEADY_TURN_SECONDS;
+  return inRotation(contestants, isInChart ? method.rounds : method.fewRounds, ({ name, isKeyed }) =>
+    measureTurn(deployments.get(name), { count, perSecond, isKeyed }),
   );
 }
 
@@ -84,9 +82,9 @@ function measurePart({ title, contestants, perSecond }, deployments) {
 async function measureSection(parts, postgres, cleanUps) {
   const { library, poolSize, delayMs } = parts[0].setup;
   const { port, roundTripMs } = await routeTo(postgres, delayMs, cleanUps);
-  const deployments = await deployAll(parts, { postgres, port, cleanUps, execArgv: argsOf(values['node-args'] ?? '') });
+  const deployments = await deployAll(parts, { postgres, port, cleanUps, execArgv });
   const results = [];
-  for (const part of parts) results.push({ ...part, rounds: await measurePart(part, deployments) });
+  for (const part of parts) results.push({ ...part, turns: await measurePart(part, deployments) });
   for (const deployment of deployments.values()) await assertExactlyOnce(deployment);
   const caption =
     `**The database is ${delayMs === 0 ? 'on loopback' : `${delayMs} ms away`}**, and a trivial query takes ${fixed(roundTripMs)} ms. ` +
@@ -100,10 +98,10 @@ await withCleanUps(async (cleanUps) => {
   for (const parts of plan) sections.push(await withCleanUps((own) => measureSection(parts, postgres, own)));
   announce('every row was written exactly once');
   if (values.statements) console.table(await postgres.query('CREATE EXTENSION pg_stat_statements').then(() => postgres.query(STATEMENTS)));
-  const method =
+  const conditions =
     `PostgreSQL ${postgres.version} with durable commits, SYNC_FLUSH, graphile-worker ${versions['graphile-worker']} and pg-boss ${versions['pg-boss']}. ` +
-    `Median and range of ${rounds} rounds of ${seconds} s, after a warm-up of ${whole(warmUpChains)} chains per process.`;
-  const summary = report(sections, method);
+    `${methodText(method)} A turn at full load has ${whole(chains)} chains.`;
+  const summary = report(sections, conditions);
   // The goals apply only to the usual setups.
   console.log([summary, '', ...(Object.keys(changes).length === 0 ? goals(sections) : [])].join('\n'));
   if (values.save !== undefined) await save(values.save, summary);
