@@ -18,9 +18,3 @@ files.clear();`;
   const print = `console.log(JSON.stringify([...files].filter((url) => url.startsWith('file:'))));`;
   return JSON.parse(await evaluate(path, program(others, entry, [inspect, print])));
 }
-
-/** @returns the milliseconds of processor time that the import takes in a new process */
-export async function importTime(path, entry, others = []) {
-  const print = 'const { user, system } = process.cpuUsage(began);\nconsole.log((user + system) / 1000);';
-  return Number(await evaluate(path, program(others, entry, ['const began = process.cpuUsage();', print])));
-}
