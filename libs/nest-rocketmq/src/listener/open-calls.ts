@@ -1,4 +1,5 @@
 import type { Clock } from 'rocketmq-core/client';
+import { HighChurnMap } from '../high-churn.js';
 import type { CallState } from './call-state.js';
 import type { EndpointCall, Stall, StallRule } from './listener-endpoint.js';
 
@@ -11,7 +12,7 @@ interface OpenCall {
 
 /** Tracks the running calls of a listener. It needs no timer, because a stall is determined when someone asks for the problems. @internal */
 export class OpenCalls {
-  private readonly calls = new Map<EndpointCall | undefined, OpenCall>();
+  private readonly calls = new HighChurnMap<EndpointCall | undefined, OpenCall>();
   private finishedMs = -Infinity;
 
   constructor(private readonly clock: Clock) {}
