@@ -11,20 +11,24 @@ interface CallSignalParts {
 
 type Task = () => Promise<unknown>;
 
-/** The AbortSignal of a call with `handlerTimeoutMs`: it fires at the timeout, and with the signal of the consumer. */
+/**
+ * The AbortSignal of a call with `handlerTimeoutMs`: it fires at the timeout, and with the signal of the consumer. Signals and errors are costly,
+ * so they are created only when someone asks for a signal or the time is up.
+ */
 export class CallSignal {
-  private readonly timeout = new AbortController();
+  private timeout: AbortController | undefined;
   private joined: AbortSignal | undefined;
 
   constructor(private readonly parts: CallSignalParts) {}
 
   /** Fires only at the timeout. */
   get timedOut(): AbortSignal {
+    this.timeout ??= new AbortController();
     return this.timeout.signal;
   }
 
   get signal(): AbortSignal {
-    this.joined ??= AbortSignal.any([this.parts.call.signal, this.timeout.signal]);
+    this.joined ??= AbortSignal.any([this.parts.call.signal, this.timedOut]);
     return this.joined;
   }
 
@@ -35,29 +39,28 @@ export class CallSignal {
    * @throws HandlerTimeoutError at the timeout, or with `waits` when the late handler has ended
    */
   run(task: Task, waits: boolean, around: (timed: Task) => Promise<unknown>): Promise<unknown> {
-    const { timeoutMs, name, clock } = this.parts;
-    const { timeout: ownTime } = this;
-    const error = new HandlerTimeoutError(name, timeoutMs);
-    let expire = (): void => undefined;
-    const expired = new Promise<never>((_, reject) => (expire = () => reject(error)));
-    // Prevents an unhandled rejection when the handler ends in time.
-    expired.catch(() => undefined);
-    const timeOut = () => {
-      ownTime.abort(error);
-      expire();
-    };
-    const running = around(async () => {
-      const timer = clock.after(timeoutMs, timeOut, 'timeout');
-      try {
-        const value = await task();
-        // A handler that obeys the signal returns without finishing its work. Counting that as consumed would lose the message.
-        if (waits) ownTime.signal.throwIfAborted();
-        return value;
-      } finally {
-        timer.cancel();
-      }
-    });
     // Without `waits`, a late handler continues, and its result is ignored.
-    return waits ? running : Promise.race([running, expired]);
+    if (!waits) return new Promise((resolve, reject) => void around(() => this.timed(task, reject)).then(resolve, reject));
+    return around(async () => {
+      const value = await this.timed(task);
+      // A handler that obeys the signal returns without finishing its work. Counting that as consumed would lose the message.
+      this.timeout?.signal.throwIfAborted();
+      return value;
+    });
+  }
+
+  private async timed(task: Task, onTimeout?: (error: unknown) => void): Promise<unknown> {
+    const { timeoutMs, name, clock } = this.parts;
+    const expire = () => {
+      this.timeout ??= new AbortController();
+      this.timeout.abort(new HandlerTimeoutError(name, timeoutMs));
+      onTimeout?.(this.timeout.signal.reason);
+    };
+    const timer = clock.after(timeoutMs, expire, 'timeout');
+    try {
+      return await task();
+    } finally {
+      timer.cancel();
+    }
   }
 }

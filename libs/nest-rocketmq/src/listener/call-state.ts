@@ -68,8 +68,8 @@ export class CallState {
   redelivery: RedeliveryRule | undefined;
   /** Whether the application has asked for the signal, so that it may have stopped its work early. */
   isSignalRead = false;
-  /** Fires when `handlerTimeoutMs` has passed. */
-  timeout?: AbortSignal | undefined;
+  /** Set for a call with `handlerTimeoutMs`. */
+  timeLimit?: { readonly timedOut: AbortSignal } | undefined;
   /** */
   transaction?: CallTransaction;
   /** Set for an idempotent call under the option `defaults`. */
@@ -87,6 +87,11 @@ export class CallState {
   /** Whether that outage is only a wait behind other transactions of this process. */
   lacksSlot?: boolean;
 
+  /** Fires when `handlerTimeoutMs` has passed. */
+  get timeout(): AbortSignal | undefined {
+    return this.timeLimit?.timedOut;
+  }
+
   /** Whether the method or an enhancer has failed, even if a filter or an interceptor has ended that failure. */
   get hasFailed(): boolean {
     return this.hasMethodFailed === true || this.caught !== undefined;
@@ -94,8 +99,8 @@ export class CallState {
 
   /** Returns the state for another call in the same delivery. */
   renew(): CallState {
-    const { redelivery, call, timeout, response } = this;
+    const { redelivery, call, timeLimit, response } = this;
     response?.reset();
-    return Object.assign(new CallState(), { redelivery, call, timeout, response });
+    return Object.assign(new CallState(), { redelivery, call, timeLimit, response });
   }
 }
