@@ -93,6 +93,8 @@ public final class Load {
         consumer.setNamesrvAddr(nameServer);
         consumer.setInstanceName("bench-" + ++clients);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        // Now and then, a new consumer receives nothing until its next heartbeat, which would otherwise delay the run by 30 s.
+        consumer.setHeartbeatBrokerInterval(2000);
         consumer.subscribe(topic, "*");
         consumer.registerMessageListener(listener);
         consumer.start();
