@@ -6,7 +6,7 @@
 
 const DELETIONS_BEFORE_COPY_MIN = 16;
 
-/** Keeps the order of insertion. Unlike a Map, it must not be changed during an iteration. @internal */
+/** Keeps the order of insertion. Unlike a Map, it must not be changed during an iteration. */
 export class HighChurnMap<Key, Value> {
   private entries = new Map<Key, Value>();
   private deletions = 0;
@@ -37,11 +37,37 @@ export class HighChurnMap<Key, Value> {
     return wasPresent;
   }
 
-  keys(): IterableIterator<Key> {
-    return this.entries.keys();
+  [Symbol.iterator](): IterableIterator<[Key, Value]> {
+    return this.entries.entries();
   }
 
   values(): IterableIterator<Value> {
     return this.entries.values();
+  }
+}
+
+/** The same for a Set. */
+export class HighChurnSet<Item> {
+  private readonly items = new HighChurnMap<Item, Item>();
+
+  get size(): number {
+    return this.items.size;
+  }
+
+  has(item: Item): boolean {
+    return this.items.has(item);
+  }
+
+  add(item: Item): this {
+    this.items.set(item, item);
+    return this;
+  }
+
+  delete(item: Item): boolean {
+    return this.items.delete(item);
+  }
+
+  [Symbol.iterator](): IterableIterator<Item> {
+    return this.items.values();
   }
 }

@@ -52,6 +52,7 @@ export class KeyedCall {
     if (timeout === undefined) return;
     const abort = () => transaction.abort(timeout.reason);
     timeout.addEventListener('abort', abort);
-    this.unbind = () => timeout.removeEventListener('abort', abort);
+    // A function literal in this assignment would keep the transaction alive until a full garbage collection.
+    this.unbind = timeout.removeEventListener.bind(timeout, 'abort', abort);
   }
 }

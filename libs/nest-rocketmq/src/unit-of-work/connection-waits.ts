@@ -1,4 +1,5 @@
 import type { Clock } from 'rocketmq-core/client';
+import { HighChurnSet } from '../high-churn.js';
 import type { ListenerShare } from './conflict-limiter.js';
 import { causeText, DatabaseUnavailableError, isOutage, markNoSession } from '../supervision/driver-errors.js';
 import type { TransactionSlots } from './transaction-slots.js';
@@ -37,7 +38,7 @@ const lacksSlot = ({ slots, admit }: Waiter) => slots.isWaiting(admit);
 
 /** Limits how long transactions wait for a connection, and reports the slow waits. */
 export class ConnectionWaits {
-  private readonly waiters = new Set<Waiter>();
+  private readonly waiters = new HighChurnSet<Waiter>();
   /** The pool's latest failure since it last provided a connection. It also explains the waits that have not reached the pool. */
   private outage: { readonly cause: unknown } | undefined;
 

@@ -1,3 +1,4 @@
+import { HighChurnMap, HighChurnSet } from '../high-churn.js';
 import type { ListenerShare } from './conflict-limiter.js';
 
 type Admit = () => void;
@@ -13,8 +14,8 @@ export class TransactionSlots {
   givenLimit: number | undefined;
   /** As the first user of the pool has reported it. */
   poolSize: number | undefined;
-  private readonly requests = new Set<Admit>();
-  private readonly listeners = new Map<Admit, ListenerShare | undefined>();
+  private readonly requests = new HighChurnSet<Admit>();
+  private readonly listeners = new HighChurnMap<Admit, ListenerShare | undefined>();
   private isListenersTurn = false;
   private open = 0;
   private openInShares = 0;

@@ -41,7 +41,8 @@ export class StatementGate {
     const onStall = () => void (hasSavepoints && state.refuse(stalled(waitMaxMs)));
     this.executor = new StatementExecutor(parts);
     this.turns = new Turns({ clock, waitMaxMs, onStall, depth: () => inners.holders.length });
-    state.onFailure = () => this.turns.advance();
+    // V8 allocates a function literal that is assigned to a property in the old generation, where it would keep the whole transaction alive.
+    state.onFailure = this.turns.advance.bind(this.turns);
   }
 
   get hasOpenStream(): boolean {

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from 'rocketmq-core/client';
+import { HighChurnSet } from '../../high-churn.js';
 import { isOutage, isReadOnly } from '../../supervision/driver-errors.js';
 import { untraced } from '../../telemetry/untraced.js';
 import { within } from '../../within.js';
@@ -73,7 +74,7 @@ function allowDeferredBegin(pipeline: Pipeline, scope: TransactionScope): void {
  * a dead connection from a slow statement by asking the server, so it decides nothing while no new connection can be opened.
  */
 export class ConnectionWatchdog {
-  private readonly sessions = new Set<TransactionSession>();
+  private readonly sessions = new HighChurnSet<TransactionSession>();
   private readonly orphans = new Set<LostSession>();
   private readonly links = new WeakMap<object, Link>();
   private readonly silences = new WeakMap<Socket, Silence>();

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from 'rocketmq-core/client';
+import { HighChurnSet } from '../../high-churn.js';
 import { DatabaseUnavailableError } from '../../supervision/driver-errors.js';
 import { SLOW_WAIT_MS } from '../../unit-of-work/connection-waits.js';
 import type { TransactionSlots } from '../../unit-of-work/transaction-slots.js';
@@ -17,7 +18,7 @@ const displaced = () =>
 
 /** The commits that wait for sharding keys. Each keeps its connection, so only a rollback can free a slot for work with other keys. */
 export class KeyWaits {
-  private readonly waiters = new Set<Waiter>();
+  private readonly waiters = new HighChurnSet<Waiter>();
   private timer: Timer | undefined;
 
   constructor(

@@ -1,4 +1,5 @@
 import { InvalidInput, sleep, SystemClock, type Clock, type Timer } from 'rocketmq-core/client';
+import { HighChurnSet } from '../../high-churn.js';
 import { TransactionEndedError } from '../../errors.js';
 import { ConnectionWaits } from '../../unit-of-work/connection-waits.js';
 import type { DatabaseAdapter, Query } from '../base/database-adapter.js';
@@ -63,7 +64,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   readonly owner: TransactionOwner<Tx>;
   readonly watchdog: ConnectionWatchdog | undefined;
   private readonly slots: TransactionSlots;
-  private readonly ofApplication = new Set<ManagedTransaction<Tx>>();
+  private readonly ofApplication = new HighChurnSet<ManagedTransaction<Tx>>();
   private readonly unlimited = new TransactionSlots(Infinity);
   private readonly pauses = new Set<AbortController>();
   private shutdownAtMs = -Infinity;
