@@ -3,12 +3,13 @@ import { InvalidInput } from 'rocketmq-core/client';
 import { isStrict, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { Guard, OwnTransactions } from '../base/interception.js';
 import { ownerOf, type Connection } from './library-pool.js';
-import { hasMethods, ignore, wrapMethod, type Methods } from './pools.js';
+import { called, hasMethods, ignore, wrapMethod, type Methods } from './pools.js';
 
 const AROUND = Symbol.for('nest-rocketmq.around-transaction');
+const CAN_COMMIT = Symbol.for('nest-rocketmq.can-commit');
 const LAST_NESTED = Symbol.for('nest-rocketmq.last-nested');
 
-export interface Transaction extends Methods<'afterCommit' | 'commit' | 'rollback' | 'cleanup'> {
+export interface Transaction extends Methods<'afterCommit' | 'commit' | 'rollback' | 'cleanup' | 'forceCleanup'> {
   readonly sequelize: object;
   readonly connection: Connection;
   readonly parent?: Transaction;
@@ -16,6 +17,7 @@ export interface Transaction extends Methods<'afterCommit' | 'commit' | 'rollbac
   readonly options: { readonly readOnly?: boolean; readonly isolationLevel?: string };
   savepoints: unknown[];
   name: string;
+  [CAN_COMMIT]?: Promise<boolean>;
   [LAST_NESTED]?: Promise<unknown>;
 }
 
@@ -39,14 +41,33 @@ export const isClsTransaction = (given: unknown): given is Transaction =>
   currentOf((given as Transaction).sequelize) !== undefined &&
   !ownerOf((given as Transaction).connection);
 
+/** Rejects after a failed statement in PostgreSQL, whose COMMIT would then roll back without an error. */
+const probe = ({ connection }: Transaction) => called((done) => connection.query('SELECT 1', done));
+
 /** Sequelize's own hooks also run after a failed commit and at the end of a savepoint. It calls `cleanup` only when the server has confirmed the end. */
 function onEnd(transaction: Transaction, listener: (isCommitted: boolean) => Promise<void>): void {
   const { parent } = transaction;
-  let isConfirmed = false;
+  let [isEnding, isConfirmed] = [false, false];
   const report = (isCommitted: boolean) => (isCommitted && parent ? onEnd(parent, listener) : listener(isCommitted));
   wrapMethod(transaction, 'cleanup', (cleanup) => ((isConfirmed = true), cleanup()));
   for (const name of ['commit', 'rollback'] as const)
-    wrapMethod(transaction, name, (end) => Promise.resolve(end()).finally(() => report(isConfirmed && name === 'commit')));
+    wrapMethod(transaction, name, async (end) => {
+      // After a deadlock in MySQL, Sequelize ends a transaction twice.
+      if (isEnding) return end();
+      isEnding = true;
+      const canCommit =
+        name === 'commit' && (Boolean(parent) || (await (transaction[CAN_COMMIT] ??= probe(transaction).then(Boolean, () => false))));
+      return Promise.resolve(end()).finally(() => report(isConfirmed && canCommit));
+    });
+}
+
+/** If a savepoint cannot be rolled back, as after a deadlock in MySQL, the whole transaction is lost. Its later statements must not commit alone. */
+async function inSavepoint<T>(nested: Transaction, work: (transaction: Transaction) => PromiseLike<T>): Promise<T> {
+  const root = rootOf(nested);
+  wrapMethod(nested, 'forceCleanup', () => root.finished ?? root.forceCleanup());
+  const result = await work(nested);
+  await probe(nested);
+  return result;
 }
 
 /** Runs the callback of a managed transaction. */
@@ -71,8 +92,9 @@ export const clsGuard = (sequelize: ClsSequelize): Pick<Guard<Transaction>, 'own
           'isolationLevel',
           `pass isolationLevel: '${level}' to the sequelize.transaction that this transaction joins`,
         );
+      const run = (nested: Transaction) => inSavepoint(nested, work);
       // The savepoints take turns, because the rollback of one would undo the others.
-      const result = Promise.resolve(parent[LAST_NESTED]).then(() => sequelize.transaction({ transaction: parent }, work) as Promise<T>);
+      const result = Promise.resolve(parent[LAST_NESTED]).then(() => sequelize.transaction({ transaction: parent }, run) as Promise<T>);
       parent[LAST_NESTED] = result.catch(ignore);
       return result;
     },

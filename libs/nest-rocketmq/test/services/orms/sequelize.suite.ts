@@ -23,6 +23,14 @@ function contextNamespace() {
 export function sequelizeDetails(world: World, url: () => string): void {
   const client = () => world.library.client as Sequelize;
   const writes = () => client().model('writes');
+  const withCls = (request: () => Promise<unknown>) => {
+    const library = client().constructor as unknown as { useCLS(namespace: object): void; _cls?: object };
+    library.useCLS(contextNamespace());
+    return client()
+      .transaction({}, request)
+      .catch((error: unknown) => error)
+      .finally(() => delete library._cls);
+  };
 
   it('rolls back findOrCreate, and continues after a duplicate key and a failed nested transaction', async () => {
     const { database } = await world.start(RECOMMENDED);
@@ -98,15 +106,26 @@ export function sequelizeDetails(world: World, url: () => string): void {
       await database.outside(() => place('outside'));
       if (end === 'rollback') throw refusal;
     };
-    const library = client().constructor as unknown as { useCLS(namespace: object): void; _cls?: object };
-    library.useCLS(contextNamespace());
-    const result = await client()
-      .transaction({}, request)
-      .catch((error: unknown) => error);
-    delete library._cls;
-    expect(result).toBe(end === 'rollback' ? refusal : undefined);
+    expect(await withCls(request)).toBe(end === 'rollback' ? refusal : undefined);
     await service.outboxSent();
     expect([await world.count('writes'), await world.published(), hooks]).toEqual([kept.length, kept, kept]);
+  });
+
+  it.each(['directly', 'in a savepoint'])('reports the true end of a transaction of useCLS once, after a fatal error %s', async (place) => {
+    const { database } = await world.start(RECOMMENDED);
+    const ends: boolean[] = [];
+    // InnoDB rolls the whole transaction back before it reports a deadlock.
+    const statements = world.dialect === 'mysql' ? ['ROLLBACK', `SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO = 1213`] : ['SELECT 1 / 0'];
+    const fail = async () => {
+      for (const text of statements) await client().query(text, {}).catch(String);
+    };
+    await withCls(async () => {
+      await writes().create({ id: 'a' });
+      await database.afterCompletion((isCommitted) => ends.push(isCommitted));
+      await (place === 'directly' ? fail() : database.transaction(fail).catch(() => writes().create({ id: 'b' })));
+    });
+    const survives = world.dialect === 'postgres' && place !== 'directly';
+    expect([await world.count('writes'), ends]).toEqual([survives ? 2 : 0, [survives]]);
   });
 
   it('reads from the primary inside a transaction, and from a replica outside it', async () => {
