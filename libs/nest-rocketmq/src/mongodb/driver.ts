@@ -55,7 +55,7 @@ export async function updateAndGet<Row>(
 ): Promise<Row | null> {
   const response = await rows.findOneAndUpdate({ _id }, update, { ...options, returnDocument: 'after', includeResultMetadata: true });
   const { ok, value } = Object(response) as { readonly ok?: unknown; readonly value?: Document | null };
-  if (ok === 1 && (value === null ? options.upsert !== true : value?._id === _id)) return value as Row | null;
+  if (Number(ok) === 1 && (value === null ? options.upsert !== true : value?._id === _id)) return value as Row | null;
   throw new StoreConfigurationError(`the MongoDB driver returned an unknown result for ${rows.collectionName}. ${TESTED_DRIVERS}`);
 }
 
