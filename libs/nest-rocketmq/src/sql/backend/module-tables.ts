@@ -26,7 +26,7 @@ export class ModuleTables {
     private readonly options: ReturnType<typeof checkedDatabaseOptions>,
   ) {
     const { adapter, tables, transactionLogTtlMs, keepSentMs, relay } = options;
-    const placeOf = (kind: keyof TableNames) => new TablePlace(tableName(tables, kind), adapter);
+    const placeOf = (kind: keyof TableNames) => new TablePlace(tableName(tables, kind), adapter, kind === 'idempotency');
     this.places = { idempotency: placeOf('idempotency'), outbox: placeOf('outbox'), transactions: placeOf('transactions') };
     this.keys = new KeyTable(runner, this.places.idempotency);
     this.sent = keepSentMs === 0 || relay === false ? undefined : new SentTable(runner, this.places.outbox, keepSentMs);

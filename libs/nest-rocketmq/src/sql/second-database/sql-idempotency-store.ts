@@ -181,7 +181,7 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
     });
     this.runner = runner;
     // Unlike the module, the store ignores the adapter's schema. A wrapper in the option `transactions` may choose its own search path.
-    this.place = new TablePlace(this.table, { dialect: runner.owner.adapter.dialect, guard: this.givenOptions.adapter?.guard });
+    this.place = new TablePlace(this.table, { dialect: runner.owner.adapter.dialect, guard: this.givenOptions.adapter?.guard }, true);
     this.keys = new KeyTable(runner, this.place);
   }
 }

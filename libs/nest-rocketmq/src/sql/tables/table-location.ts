@@ -6,9 +6,10 @@ import { sentTableOf, type TableSql } from '../base/dialect.js';
 const schemaOf = (table: string) => `(SELECT nspname::text FROM pg_class JOIN pg_namespace AS space ON space.oid = relnamespace
   WHERE pg_class.oid = to_regclass(${table}::text))`;
 const LOOK_UP = `SELECT ${schemaOf('$1')} AS own, ${schemaOf('$2')} AS plain, ${schemaOf('$3')} AS sent,
-  coalesce(has_table_privilege(to_regclass($2::text)::oid, 'DELETE'), false) AS usable`;
+  coalesce(has_table_privilege(to_regclass($2::text)::oid, 'DELETE'), false) AS usable,
+  (SELECT count(*) > 1 FROM pg_class WHERE relname = lower($2::text)::name) AS several`;
 
-type Schemas = Readonly<Record<'own' | 'plain' | 'sent', string | null>> & { readonly usable: boolean };
+type Schemas = Readonly<Record<'own' | 'plain' | 'sent', string | null> & Record<'usable' | 'several', boolean>>;
 
 const inSchema = (schema: string, table: string) => `"${schema.replaceAll('"', '""')}".${table}`;
 
@@ -30,10 +31,14 @@ export class TablePlace {
   hasTwin = false;
   isFound: boolean;
 
-  /** A custom adapter may choose the tables of a tenant through the search path, so its names stay as they are unless it states a schema. */
+  /**
+   * A custom adapter may choose the tables of a tenant through the search path, so its names stay as they are unless it states a schema.
+   * @param mayBePerTenant whether the search path also decides if several schemas have the table. Equal keys of two tenants are not duplicates
+   */
   constructor(
     readonly givenName: string,
     { dialect, schema, guard }: Pick<DatabaseAdapter<unknown>, 'dialect' | 'schema' | 'guard'>,
+    private readonly mayBePerTenant = false,
   ) {
     this.isFound = dialect !== 'postgres' || givenName.includes('.') || (!schema && guard === undefined);
     this.name = this.lockName = this.isFound || !schema ? givenName : inSchema(schema, givenName);
@@ -46,7 +51,7 @@ export class TablePlace {
     if (found !== undefined) this.settle(found);
   }
 
-  private settle({ own, plain, sent, usable }: Schemas): void {
+  private settle({ own, plain, sent, usable, several }: Schemas): void {
     const schema = own ?? (usable ? plain : null);
     if (this.isFound || schema === null) return;
     this.isFound = true;
@@ -55,6 +60,7 @@ export class TablePlace {
     this.name = inSchema(schema, this.givenName);
     if (schema !== plain) return;
     this.lockName = this.givenName;
+    if (several && this.mayBePerTenant) this.name = this.givenName;
     if (sent !== null) this.sentName = inSchema(sent, sentTableOf(this.givenName));
   }
 }
