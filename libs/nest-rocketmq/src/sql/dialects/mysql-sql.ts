@@ -49,11 +49,13 @@ export const expiringTable = (table: string, ...columns: string[]) => `CREATE TA
   INDEX by_expiry (expires_at)
 ) ENGINE = InnoDB`;
 
-const RESTORE_IDLE_TIME = 'SET SESSION wait_timeout = @rocketmq_wait_timeout';
+/** The next transaction can begin before the session is restored, for example in a hook of the commit. It must not save the limit as the original. */
+const ORIGINAL_IDLE_TIME = 'CAST(COALESCE(@rocketmq_wait_timeout, @@SESSION.wait_timeout) AS UNSIGNED)';
+const RESTORE_IDLE_TIME = `SET SESSION wait_timeout = ${ORIGINAL_IDLE_TIME}, @rocketmq_wait_timeout = NULL`;
 
 /** MySQL has no setting that ends with the transaction. @param seconds an SQL expression */
 export async function limitIdleTime(query: Query, seconds = `LEAST(@@SESSION.wait_timeout, ${LOCK_IDLE_SECONDS})`): Promise<void> {
   if (query.resets === undefined || query.resets.has(RESTORE_IDLE_TIME)) return;
   query.resets.add(RESTORE_IDLE_TIME);
-  await query(`SET @rocketmq_wait_timeout = @@SESSION.wait_timeout, SESSION wait_timeout = CAST(${seconds} AS UNSIGNED)`);
+  await query(`SET @rocketmq_wait_timeout = ${ORIGINAL_IDLE_TIME}, SESSION wait_timeout = CAST(${seconds} AS UNSIGNED)`);
 }
