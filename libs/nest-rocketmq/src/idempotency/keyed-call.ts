@@ -1,3 +1,4 @@
+import { attemptOf } from 'rocketmq-core/client';
 import { isOutcome } from '../listener/outcome.js';
 import type { CallTransaction } from '../listener/call-state.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
@@ -46,9 +47,16 @@ export class KeyedCall {
     this.unbind?.();
   }
 
+  private get isLastAttempt(): boolean {
+    const { redelivery } = this.context.callState;
+    return this.context.getMessages().some((message) => redelivery?.(attemptOf(message), {}).kind !== 'retry');
+  }
+
   private bind(transaction: CallTransaction): void {
     const { timeout } = this.context.callState;
     this.context.callState.transaction = transaction;
+    // A custom store may pass any value to the work, including null.
+    (Object(transaction) as CallTransaction).spareIf?.(() => this.isLastAttempt);
     if (timeout === undefined) return;
     const abort = () => transaction.abort(timeout.reason);
     timeout.addEventListener('abort', abort);

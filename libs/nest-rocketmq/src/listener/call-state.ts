@@ -16,6 +16,8 @@ export interface CallTransaction {
   resume(): void;
   /** The last error of the transaction's own database, even if the call has caught or replaced it. It may be that of the COMMIT. */
   readonly databaseError?: unknown;
+  /** Keeps the transaction from being rolled back for the sake of other work while the condition holds. */
+  spareIf?(condition: () => boolean): void;
   /** True for the stand-in of the tests, whose rollback does not undo the changes of the application. */
   readonly keepsWrites?: boolean;
   /** True if the database reports a conflict where others would wait for a lock, so that correct code is often repeated. */

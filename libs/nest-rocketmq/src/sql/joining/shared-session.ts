@@ -41,7 +41,7 @@ const SINGLE_UNLOCK = /^\s*SELECT\s+pg_advisory_unlock(_shared)?\s*\([^;]*(;\s*)
 export class SharedSession {
   /** Whether the connection can be closed after a failure, which is the only certain way to free its session locks. */
   canDiscard = false;
-  /** Whether the application has changed a setting of the session, which another connection would lack. */
+  /** Whether the application has changed a setting of the session, without which another connection may see different data. */
   isConfigured = false;
   private readonly locks = new Map<string, Access>();
   /** The participant whose session-level settings are in effect. */
@@ -88,7 +88,7 @@ export class SharedSession {
     const { dialect } = this.server;
     const calls = callsOf(dialect, access);
     const settings = access.text.endsWith(MODULE_STATEMENT) ? [] : settingsOf(dialect, access, calls);
-    this.isConfigured ||= settings.some(({ isLocal }) => !isLocal || owner === undefined);
+    this.isConfigured ||= settings.some((setting) => affectsResults(setting) && (!setting.isLocal || owner === undefined));
     this.assertOwnSettings(access, settings.length === 0);
     for (const setting of settings) await this.beforeSetting(setting, access.member, owner);
     if (calls.some(({ name }) => name === 'get_lock') && !isKeyLock(access.text)) this.refuse('namedLock');

@@ -8,6 +8,8 @@ interface Waiter {
   readonly keys: readonly string[];
   readonly sinceMs: number;
   readonly abort: (error: Error) => void;
+  /** Whether a rollback would make a listener give up its message. */
+  readonly isSpared: () => boolean;
 }
 
 const CHECK_MS = 250;
@@ -32,8 +34,8 @@ export class KeyWaits {
   }
 
   /** @throws DatabaseUnavailableError if too many commits are already stuck behind one of the keys */
-  async run(keys: readonly string[], lock: () => Promise<void>, abort: Waiter['abort']): Promise<void> {
-    const waiter = { keys, abort, sinceMs: this.clock.monotonic() };
+  async run(keys: readonly string[], lock: () => Promise<void>, abort: Waiter['abort'], isSpared: Waiter['isSpared']): Promise<void> {
+    const waiter = { keys, abort, isSpared, sinceMs: this.clock.monotonic() };
     if (this.waiters.add(waiter).size === 1) this.checkAfter(SLOW_WAIT_MS);
     try {
       if (this.excess().includes(waiter)) throw displaced();
@@ -59,7 +61,7 @@ export class KeyWaits {
     const followers: Waiter[] = [];
     let room = Math.floor(this.slots.limit / 2);
     for (const waiter of this.waiters) {
-      if (waiter.keys.some((key) => stuckKeys.has(key))) followers.push(waiter);
+      if (waiter.keys.some((key) => stuckKeys.has(key)) && !waiter.isSpared()) followers.push(waiter);
       else if (this.isSlow(waiter)) room -= 1;
       if (this.isSlow(waiter)) for (const key of waiter.keys) stuckKeys.add(key);
     }

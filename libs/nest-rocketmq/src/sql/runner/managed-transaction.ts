@@ -91,6 +91,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   private thrown: { readonly error: unknown } | undefined;
   private isAborted = false;
   private writesOfClaim = 0;
+  private isSpared = () => false;
 
   /** @param client the library's transaction object, which `run` replaces with a guarded one */
   constructor(
@@ -131,7 +132,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   }
 
   get hasOwnState(): boolean {
-    return this.inners.writes > this.writesOfClaim || this.session.isConfigured;
+    const { writes, holders } = this.inners;
+    return writes > this.writesOfClaim || this.session.isConfigured || holders.some((one) => one.kind === 'ambient' && one.hasSettings);
   }
 
   get waitsFor(): string | undefined {
@@ -150,7 +152,8 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
 
   readonly query: Query = Object.assign((text: string, values: unknown[] = []) => this.send(text, values), {
     resets: new Set<string>(),
-    awaitKeys: (keys: readonly string[], lock: () => Promise<void>) => this.owner.keyWaits.run(keys, lock, (error) => this.abort(error)),
+    awaitKeys: (keys: readonly string[], lock: () => Promise<void>) =>
+      this.owner.keyWaits.run(keys, lock, (error) => this.abort(error), this.isSpared),
   });
 
   /** The work for the adapter: it commits if this resolves, and rolls back if this rejects. */
@@ -247,6 +250,10 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   /** @throws TransactionEndedError */
   assertOpen(): void {
     this.state.assertOpen();
+  }
+
+  spareIf(condition: () => boolean): void {
+    this.isSpared = condition;
   }
 
   resume(): void {

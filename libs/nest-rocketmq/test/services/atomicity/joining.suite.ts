@@ -393,6 +393,7 @@ export function mysqlStatements(world: World, rival: () => Library): void {
           .join()}`,
       );
       await database.transaction(async () => {
+        await source().query('SET SESSION net_write_timeout = 60');
         const rows = (await source().getRepository(Write).createQueryBuilder('row').select('id').stream()) as AsyncIterable<{ id: string }>;
         for await (const { id } of rows) await source().query(insert(`copy of ${id}`));
       });

@@ -1,9 +1,12 @@
 // What the module does with the session of a transaction: its settings, its locks, and the results that it returns.
 import { randomUUID } from 'node:crypto';
+import { jest } from '@jest/globals';
 import { eventually, FakeClock } from 'rocketmq-core/testing';
 import type { DataSource, EntityManager } from 'typeorm';
 import { databaseSchema, DatabaseUnavailableError, type DatabaseAdapter } from '../../../src/index.js';
+import { KeyWaits } from '../../../src/sql/runner/key-waits.js';
 import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
+import { SqlIdempotencyStore } from '../../../src/sql/second-database/index.js';
 import { KeyTable } from '../../../src/sql/tables/key-table.js';
 import { OutboxTable } from '../../../src/sql/tables/outbox-table.js';
 import { signal } from '../../listening.js';
@@ -21,7 +24,7 @@ function settings(world: World): void {
   beforeAll(() =>
     world.execute(
       'CREATE SCHEMA ada',
-      ...databaseSchema('postgres', { outbox: 'ada.rocketmq_outbox' }),
+      ...databaseSchema('postgres', { outbox: 'ada.rocketmq_outbox', idempotency: 'ada.rocketmq_idempotency' }),
       `CREATE FUNCTION choose(text, text) RETURNS text LANGUAGE sql AS 'SELECT set_config($1, $2, true)'`,
     ),
   );
@@ -51,6 +54,23 @@ function settings(world: World): void {
     expect(await world.count('public.rocketmq_outbox')).toBe(1);
   });
 
+  it('keeps the keys of each tenant in the schema that a wrapper of the adapter chooses, as release 0.7.0 did', async () => {
+    const { adapter } = world.library;
+    let tenant: string;
+    const transaction: typeof adapter.transaction = (work) =>
+      adapter.transaction(async (tx) => adapter.query(tx, `SET LOCAL search_path = ${tenant}`, []).then(() => work(tx)));
+    const store = new SqlIdempotencyStore({ adapter: { ...adapter, transaction } });
+    const results = [];
+    for (tenant of ['public', 'ada', 'ada']) results.push(await store.run(ENTRY, () => Promise.resolve()));
+    expect(results).toEqual(['ran', 'ran', 'done']);
+  });
+
+  it('keeps streams on its connection while an inner transaction has local settings', async () => {
+    const runner = new TransactionRunner(world.library.adapter, { isRecommended: true, joinTransactions: true });
+    const choose = () => sourceOf(world).query(`SELECT set_config('app.tenant', 'ada', true)`);
+    expect(await runner.run(() => runner.runOrJoin(() => choose().then(() => runner.managed?.hasOwnState), {}))).toBe(true);
+  });
+
   it('names the grant that a role from a function lacks', async () => {
     await expect(afterSend((manager) => manager.query(`SELECT choose('role', 'pg_monitor')`))).rejects.toThrow(
       /GRANT .*INSERT.* ON TABLE rocketmq_outbox/,
@@ -77,15 +97,20 @@ function settings(world: World): void {
 }
 
 function locks(world: World, url: () => string): void {
-  it('reports a long wait for a sharding key, and frees slots for the transactions of other keys', async () => {
+  it.each([0, 3])('reports a long wait for a sharding key, frees slots for other keys, and spares %d last attempts', async (spared) => {
     const [library, clock] = [driver(world.dialect, url()), new FakeClock()];
     const runner = new TransactionRunner(library.adapter, { isRecommended: true, transactionsMax: 4, watchdog: false }, clock);
     const outbox = new OutboxTable(runner, 'rocketmq_outbox');
-    const place = (orderingKey: string) =>
-      runner.run((tx) => outbox.append(tx, [{ id: randomUUID(), topic: 't', body: Buffer.from('1'), orderingKey, attributes: {} }], 1));
+    const place = (orderingKey: string, isSpared = false) =>
+      runner.run((tx) => {
+        runner.managed?.spareIf(() => isSpared);
+        return outbox.append(tx, [{ id: randomUUID(), topic: 't', body: Buffer.from('1'), orderingKey, attributes: {} }], 1);
+      });
     const sql = runner.dialect.outbox('rocketmq_outbox');
     const frozen = await held((hold) => runner.maintain((query) => sql.lockKeys(query, ['ada']).then(hold)));
-    const stuck = Promise.allSettled(numbers(4).map(() => place('ada')));
+    const first = numbers(3).map(() => place('ada', spared > 0));
+    await eventually(async () => (await world.waitingForKeys()) === 3);
+    const stuck = Promise.allSettled([...first, place('ada')]);
     await eventually(async () => (await world.waitingForKeys()) === 4);
     const other = place('bob');
     await clock.advance(6000);
@@ -93,9 +118,17 @@ function locks(world: World, url: () => string): void {
     expect(runner.owner.keyWaits.problem).toContain('the lock on a sharding key');
     await frozen.end();
     const failures = (await stuck).filter((result) => result.status === 'rejected');
-    expect(failures.map(({ reason }) => reason instanceof DatabaseUnavailableError)).toEqual([true, true]);
-    expect([await world.count('rocketmq_outbox'), runner.owner.keyWaits.problem]).toEqual([3, undefined]);
+    expect(failures.map(({ reason }) => reason instanceof DatabaseUnavailableError)).toEqual(spared > 0 ? [true] : [true, true]);
+    expect([await world.count('rocketmq_outbox'), runner.owner.keyWaits.problem]).toEqual([5 - failures.length, undefined]);
     await library.close();
+  });
+
+  it.each([0, 1])('lets a stuck commit give way only if its message has another attempt (%d retries)', async (maxReconsumeTimes) => {
+    const [service, spared, waits] = [await world.start(OPTIONS), signal<boolean>(), jest.spyOn(KeyWaits.prototype, 'run')];
+    waits.mockImplementationOnce((...[, lock, , isSpared]) => (spared.fire(isSpared()), lock()));
+    await service.listen(world.topic, () => service.template.send(world.nextTopic, 1, { shardingKey: 'k' }), { maxReconsumeTimes });
+    await service.template.send(world.topic, 1);
+    expect(await spared.fired.finally(() => waits.mockRestore())).toBe(maxReconsumeTimes === 0);
   });
 
   it("has an idle limit at the COMMIT of a lease and of the application's own keyed transaction, and none afterwards", async () => {
@@ -104,12 +137,16 @@ function locks(world: World, url: () => string): void {
     const ofPool = () => Promise.all(numbers(10).map(() => source.query<unknown>(read)));
     const before = await ofPool();
     const runner = new TransactionRunner(world.library.adapter);
-    const message = { id: randomUUID(), topic: 't', body: Buffer.from('1'), orderingKey: 'k', attributes: {} };
+    const message = { topic: 't', body: Buffer.from('1'), orderingKey: 'k', attributes: {} };
     source.subscribers.push({ beforeTransactionCommit: async ({ manager }) => void limits.push(await manager.query(read)) });
     await new KeyTable(runner, 'rocketmq_idempotency').withoutTransaction().run(ENTRY, () => Promise.resolve());
-    await source.transaction((manager) => new OutboxTable(runner, 'rocketmq_outbox').append(manager, [message]));
-    source.subscribers.pop();
-    expect(limits).toEqual(numbers(3).map(() => [{ value: world.dialect === 'mysql' ? '30' : '30s' }]));
+    const place = (on: EntityManager) =>
+      on.transaction((manager) => new OutboxTable(runner, 'rocketmq_outbox').append(manager, [{ ...message, id: randomUUID() }]));
+    const followers = [place];
+    source.subscribers.push({ afterTransactionCommit: ({ manager }) => followers.pop()?.(manager) });
+    await place(source.manager);
+    source.subscribers.splice(-2);
+    expect(limits).toEqual(numbers(4).map(() => [{ value: world.dialect === 'mysql' ? '30' : '30s' }]));
     expect(await ofPool()).toEqual(before);
   });
 }
