@@ -385,7 +385,7 @@ export function mysqlStatements(world: World, rival: () => Library): void {
     });
 
     it('lets code write while it reads the stream of a query builder', async () => {
-      const { database } = await start();
+      const { database } = await world.start({ rocketmq: { defaults: '0.6' } });
       await execute(
         rival(),
         `INSERT INTO writes VALUES ${numbers(300)
