@@ -11,6 +11,7 @@ describe('a custom idempotency store', () => {
     ['returns nothing', () => undefined, 'must call the work'],
     ['returns an unknown result', () => ({ value: 'done' }), 'must call the work'],
     ['catches the error of the work', (work) => work().catch(() => 'ran'), 'declined'],
+    ['takes the error of the work for a duplicate key', (work) => work().catch(() => 'done'), 'declined'],
     ['does not await the work', (work) => (void work(), 'ran'), 'declined'],
   ])('fails the delivery if it %s', async (_, run, text) => {
     const store = { run: (_entry, work) => Promise.resolve(run(work)) } as IdempotencyStore;

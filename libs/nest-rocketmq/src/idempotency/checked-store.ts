@@ -22,11 +22,11 @@ const WARNINGS = {
     'if several processes run on this host, give each its own client.instanceName',
 };
 
-/** The result `ran` of a custom store counts only if the work has succeeded, because the store may have caught its error or not awaited it. */
+/** Work that has begun must succeed, because a custom store may not await it, or may mistake its error for that of a duplicate key. */
 async function runCustom(store: IdempotencyStore, entry: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult> {
   let running = undefined as Promise<void> | undefined;
   const result = await store.run(entry, (...transaction: []) => (running = work(...transaction)));
-  if (result === 'ran' && running !== undefined) return running.then(() => result);
+  if ((result === 'ran' || result === 'done') && running !== undefined) return running.then(() => result);
   if (result === 'done' || result === 'in progress' || 'leaseLeftMs' in Object(result)) return result;
   throw new StoreConfigurationError(
     "the run method of a custom idempotency store must call the work and return 'ran', or else return 'done', 'in progress' or { leaseLeftMs }",
