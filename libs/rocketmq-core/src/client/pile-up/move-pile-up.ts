@@ -50,7 +50,7 @@ export async function movePileUp(client: PileUpClient, options: MovePileUpOption
   if (from === to) throw new InvalidInput('to', 'the source and target topics must be different');
   const producer = client.producer({ group: `${group}_move`, autoCreateTopic: false });
   let moved = 0;
-  /** The ids of the copies that are not confirmed yet, by the offset id of their original. */
+  /** The ids of the copies that are not confirmed yet, by the place of their original. */
   const copyIds = new Map<string, string>();
   const consumer = client.pushConsumer({
     consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
@@ -61,10 +61,12 @@ export async function movePileUp(client: PileUpClient, options: MovePileUpOption
     maxReconsumeTimes: FOR_EVER,
     onMessage: async (message, { signal }) => {
       const key = keyOf(message);
-      const messageId = copyIds.get(message.offsetMessageId) ?? producer.newMessageId();
-      copyIds.set(message.offsetMessageId, messageId);
+      // The messages of an inner batch share their offset id.
+      const place = `${message.offsetMessageId} ${message.queueOffset}`;
+      const messageId = copyIds.get(place) ?? producer.newMessageId();
+      copyIds.set(place, messageId);
       await producer.send(movedMessage(message, to), { signal, messageId, shardingKey: key, needsConfirmation: true });
-      copyIds.delete(message.offsetMessageId);
+      copyIds.delete(place);
       moved += 1;
     },
   });
