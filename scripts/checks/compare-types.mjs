@@ -1,6 +1,12 @@
 // Compares a type of a release with the type of today: whether programs that were written against the first compile against the second.
 // Values that a program receives may become narrower, those that it passes may become wider, and no name may disappear.
+import { readFileSync } from 'node:fs';
 import ts from 'typescript';
+
+/** The records omit internal members, but these were part of the release, so they are not new. */
+const PUBLISHED_INTERNALS = JSON.parse(readFileSync(new URL('../build/published-internals.json', import.meta.url), 'utf8'));
+const isPublishedInternal = ({ name, declarations = [] }) =>
+  declarations.some(({ parent }) => PUBLISHED_INTERNALS.includes(`${parent.name?.text}.${name}`));
 
 const { TypeFlags, SymbolFlags, SignatureKind, ModifierFlags } = ts;
 const opposite = { received: 'given', given: 'received' };
@@ -152,7 +158,7 @@ export class TypeComparison {
     });
     const isOpen = this.checker.getIndexInfosOfType(was).length > 0;
     if (flow === 'received' || isOpen) return found;
-    const required = [...now].filter(([name, symbol]) => !before.has(name) && !isOptional(symbol));
+    const required = [...now].filter(([name, symbol]) => !before.has(name) && !isOptional(symbol) && !isPublishedInternal(symbol));
     return [...found, ...required.map(([name]) => `${path}.${name} is new and required`)];
   }
 
