@@ -33,15 +33,18 @@ function outages(world: World, server: () => DatabaseServer): void {
       world.dialect === 'mysql'
         ? ['SET wait_timeout = 2', 'connection_id()', 'information_schema.processlist WHERE id']
         : [`SET idle_session_timeout = '2s'`, 'pg_backend_pid()', 'pg_stat_activity WHERE pid'];
+    // PostgreSQL 13 has no timeout for idle sessions, so an administrator ends them there.
+    const hasLimit = world.dialect === 'mysql' || (await world.count(`pg_settings WHERE name = 'idle_session_timeout'`)) === 1;
     const idleThenSend = async (open: OpenLibrary, at: number) => {
       const library = await open(world.dialect, server().url);
       const service = await Service.start(world.testing, library, { relay: false });
       const limitSession = async (tx: unknown) => {
         const [session] = rowsOf<{ id: unknown }>(await library.adapter.query(tx, `SELECT ${ownId} AS id`, []));
-        await library.adapter.query(tx, limit, []);
+        if (hasLimit) await library.adapter.query(tx, limit, []);
         return String(session?.id);
       };
       const ids = await Promise.all(numbers(3).map(() => service.database.transaction(limitSession)));
+      if (!hasLimit) await world.execute(`SELECT pg_terminate_backend(pid) FROM ${sessions} IN (${ids.join()})`);
       await eventually(async () => (await world.count(`${sessions} IN (${ids.join()})`)) === 0);
       await service.database.sendInTransaction({ destination: world.topic, payload: at }, () => service.write(at));
       await service.app.close();
@@ -66,7 +69,8 @@ function outages(world: World, server: () => DatabaseServer): void {
       await eventually(() =>
         services.some(({ warnings }) => warnings.some((text) => text.includes('outage-0 is waiting for its idempotency store'))),
       );
-      expect(await services[0]?.health()).toMatchObject({ status: 'degraded', error: expect.stringContaining('ECONNREFUSED') as string });
+      const cause = testedLibraries[0]?.[0] === 'prisma' && world.dialect === 'postgres' ? "Can't reach database server" : 'ECONNREFUSED';
+      expect(await services[0]?.health()).toMatchObject({ status: 'degraded', error: expect.stringContaining(cause) as string });
     });
     await world.testing.drain({ timeoutMs: 120_000 });
     expect(await services[0]?.effects()).toEqual(numbers(services.length * MANY.length));
