@@ -60,7 +60,7 @@ export class ApplicationOverride {
   async optionsFor(own: RocketMQConnectionOptions, name = ''): Promise<RocketMQConnectionOptions> {
     const { connections = {}, options } = this.choices;
     const testing = new Map(Object.entries(connections)).get(name) ?? (await this.broker);
-    return mergeOptions(onTestBroker(testing, own), await confinedTo(testing, options));
+    return mergeOptions(onTestBroker(testing, own), confinedTo(testing, options));
   }
 
   async brokers(): Promise<RocketMQTesting[]> {

@@ -74,9 +74,7 @@ async function usesBroker(connections: readonly RocketMQConnection[], testing: R
   const port = testing.namesrvAddr.slice(testing.namesrvAddr.lastIndexOf(':'));
   if (clients.some(({ namesrvAddresses }) => namesrvAddresses.some((address) => address.endsWith(port)))) return true;
   // Another address may be that of a proxy.
-  const marker = await testing.createMarker();
-  const routes = await Promise.allSettled(clients.map((client) => client.admin().topics.route(marker)));
-  return routes.some((route) => route.status === 'fulfilled' && route.value !== undefined);
+  return testing.receives((topic) => Promise.allSettled(clients.map((client) => client.admin().topics.route(topic))));
 }
 
 async function connectionsOf(app: RehearsedApplication, testing: RocketMQTesting): Promise<RocketMQConnection[]> {

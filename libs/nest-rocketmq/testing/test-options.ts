@@ -30,9 +30,9 @@ const refusal = (address: string) =>
   'To use that cluster on purpose, import RocketMQModule without the testing module';
 
 /** An address in the options of a test may be a proxy or a closed port, so it is kept. The client refuses it if another cluster responds there. */
-export async function confinedTo(testing: RocketMQTesting, given: Options = {}): Promise<Options> {
+export function confinedTo(testing: RocketMQTesting, given: Options = {}): Options {
   const client = without(given.client, ['addressMap']);
   const { namesrvAddr } = { namesrvAddr: testing.namesrvAddr, ...given };
   if (namesrvAddr === testing.namesrvAddr && client.namesrvAddresses === undefined) return { ...given, client };
-  return { ...given, client: { ...client, expectedCluster: { topic: await testing.createMarker(), refusal } } };
+  return { ...given, client: { ...client, expectedCluster: { receives: (lookUp) => testing.receives(lookUp), refusal } } };
 }

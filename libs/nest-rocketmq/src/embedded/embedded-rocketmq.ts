@@ -31,16 +31,22 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
     const controller = controllerSettings(options);
     const proxyPort = proxyPortOf(options);
     const sizes = options.broker?.storePathRootDir === undefined && fileSizesFor(dataFolder(options));
-    const { clock, intercept } = options;
+    const { clock, intercept, requestHook } = options;
     let embedded: EmbeddedRocketMQ | undefined;
     const logger = withGrpcEndpoint(coreLogger('EmbeddedRocketMQ'), () => embedded?.grpcEndpoint);
     // A controller keeps real time: a jump of the test clock would look like the silence of every broker.
-    const namesrv = await startNameServer({ logger, ...(clock && !controller && { clock }), config: { ...controller, ...config.namesrv } });
+    const namesrv = await startNameServer({
+      logger,
+      requestHook,
+      ...(clock && !controller && { clock }),
+      config: { ...controller, ...config.namesrv },
+    });
     try {
       const single = {
         logger,
         ...(clock && { clock }),
         ...(intercept && { intercept }),
+        requestHook,
         proxyPort,
         config: { namesrvAddr: namesrv.address, ...sizes, ...config.broker },
       };

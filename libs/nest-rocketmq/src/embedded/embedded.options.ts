@@ -31,6 +31,8 @@ export interface EmbeddedRocketMQOptions {
   readonly clock?: BrokerOptions['clock'];
   /** Replaces request handlers of the broker, for tests. */
   readonly intercept?: BrokerOptions['intercept'];
+  /** Sees the requests to both servers, for tests. @internal */
+  readonly requestHook?: BrokerOptions['requestHook'];
   /**
    * Called once when a disk error has stopped the store. The broker then answers every send with an error until it is restarted. End the process
    * here, so that its supervisor restarts it. Default: the process continues, and reports the error in its log and health.

@@ -55,9 +55,10 @@ let cluster: RocketMQTesting;
 let configured: RocketMQModuleOptions & { namesrvAddr: string };
 let connectionCount: number;
 let isReachable: boolean;
+let target: RocketMQTesting;
 const proxy = createServer((socket) => {
   connectionCount += 1;
-  if (isReachable) pipeline(socket, connect(Number(cluster.namesrvAddr.split(':')[1]), '127.0.0.1'), socket, () => undefined);
+  if (isReachable) pipeline(socket, connect(Number(target.namesrvAddr.split(':')[1]), '127.0.0.1'), socket, () => undefined);
   else socket.destroy();
 });
 
@@ -68,7 +69,7 @@ beforeAll(async () => {
   configured = { defaults: '0.6', namesrvAddr: `127.0.0.1:${(proxy.address() as AddressInfo).port}` };
 });
 beforeEach(() => {
-  [connectionCount, isReachable] = [0, true];
+  [connectionCount, isReachable, target] = [0, true, cluster];
 });
 afterAll(async () => {
   await cluster.stop();
@@ -178,5 +179,21 @@ describe('an address in the options of the testing module', () => {
     expect(await payloads(cluster, 'proxied')).toEqual([1]);
     expect(connectionCount).toBeGreaterThan(0);
     await app.close();
+  });
+
+  it.each([false, true])('may be that of a proxy if only the application has credentials (hosted: %s)', async (hosted) => {
+    const initAuthenticationUser = JSON.stringify({ username: 'shop', password: 'secret' });
+    const broker = { authenticationEnabled: true, initAuthenticationUser };
+    target = await RocketMQTesting.start({ broker, hosted });
+    try {
+      const options = { ...configured, client: { credentials: { accessKey: 'shop', secretKey: 'secret' } } };
+      const app = await Test.createTestingModule({ imports: [RocketMQTestingModule.forRoot({ testing: target, options })] }).compile();
+      await app.init();
+      expect(app.get(RocketMQConnection).status.hasStarted).toBe(true);
+      expect(connectionCount).toBeGreaterThan(0);
+      await app.close();
+    } finally {
+      await target.stop();
+    }
   });
 });

@@ -64,6 +64,8 @@ export interface BrokerOptions {
    * @internal
    */
   readonly proxyPort?: number | undefined;
+  /** Sees each request before access control does, for tests. @internal */
+  readonly requestHook?: ServerHook | undefined;
   /** Replaces routes at the start, for tests that need a slow broker or lost answers. */
   readonly intercept?: (route: BrokerRoute) => BrokerRoute;
 }
@@ -351,7 +353,7 @@ export class Broker {
   private newServer(routes: readonly BrokerRoute[], port: number): RemotingServer {
     const { config, lanes, runtime, refusals, access, tls } = this.parts;
     const limits = connectionLimits(config);
-    const { intercept = (route) => route } = this.options;
+    const { intercept = (route) => route, requestHook } = this.options;
     const { clock, logger, network } = runtime;
     return new RemotingServer({
       host: config.bindAddress,
@@ -360,7 +362,7 @@ export class Broker {
       lanes,
       limits,
       newcomers: access.newcomers,
-      hooks: [access.check, this.options.assignment && this.retirementCheck()].filter((hook) => hook !== undefined),
+      hooks: [requestHook, access.check, this.options.assignment && this.retirementCheck()].filter((hook) => hook !== undefined),
       clock,
       logger,
       onRefusal: (refusal) => {
