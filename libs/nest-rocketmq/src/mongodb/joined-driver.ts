@@ -80,7 +80,7 @@ function wrapperOf(prototype: object, findClient: (self: Target) => Target | und
     Reflect.set(prototype, name, function (this: Target, ...args: unknown[]) {
       const options = (args[at] ?? undefined) as Document | undefined;
       if (options?.[DIRECT] === true) return original.apply(this, args);
-      const level = findClient(this)?.[SCOPE]?.getStore();
+      const level = levelOf(findClient(this) ?? {});
       const transaction = ownerOf(options?.session) ?? (typeof level === 'object' ? uncommitted(level.transaction) : undefined);
       const proceed = (other?: Document) => original.apply(this, other === undefined ? args : Object.assign([...args], { [at]: other }));
       return replacement({ self: this, args, options, transaction, proceed });
@@ -221,4 +221,8 @@ export function joinDriver({ client, db, model }: OpenedMongo): MongoScope {
   if (model !== undefined)
     once(model.prototype, () => guardDocuments(wrapperOf(model.prototype, clientOfModel), wrapperOf(model, clientOfModel)));
   return scope;
+}
+
+function levelOf({ [SCOPE]: scope }: Target) {
+  return scope?.getStore();
 }

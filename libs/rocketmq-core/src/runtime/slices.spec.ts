@@ -1,3 +1,4 @@
+import { SystemClock } from './clock.js';
 import { joinInSlices, mapInSlices } from './slices.js';
 
 describe('work in slices', () => {
@@ -5,7 +6,7 @@ describe('work in slices', () => {
   const clock = {
     nextTurn(callback: () => void) {
       turn += 1;
-      setImmediate(callback);
+      new SystemClock().nextTurn(callback);
     },
   };
   beforeEach(() => (turn = 0));

@@ -70,7 +70,10 @@ function returningProof(table: string): Confirm {
       throw new TypeError('the database adapter must return the rows of an INSERT with a RETURNING clause');
     isProven = true;
   };
-  return (query, rows, entry) => ((isProven ||= rows.length > 0) ? undefined : entry && prove(query, entry));
+  return (query, rows, entry) => {
+    isProven ||= rows.length > 0;
+    return isProven ? undefined : entry && prove(query, entry);
+  };
 }
 
 /** Returns a function that inserts the rows of some entries, unless they exist and have not expired. */

@@ -80,8 +80,6 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     const pool: object = adapter.pool ?? adapter;
     this.dialect = dialectOf(adapter.dialect);
     this.watchdog = this.createWatchdog();
-    // A stopped watchdog examines nothing, but still identifies sessions, so that the statement of a failed transaction can be cancelled.
-    if (options.watchdog === false) this.watchdog?.stop();
     this.waits = new ConnectionWaits(clock, connectionTimeoutMs);
     // Statements that join need no second connection, so a pool of three can serve a request beside a slow listener.
     this.slots = slotsOf(pool, adapter.poolSize, options.transactionsMax, joins && options.isRecommended === true ? 1 : 2);
@@ -258,10 +256,12 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
 
   private createWatchdog(): ConnectionWatchdog | undefined {
     const { watchedPool: pool } = this.adapter;
-    return (
+    const watchdog =
       pool &&
-      new ConnectionWatchdog({ sql: this.dialect.sessions, pool, aside: (work) => this.maintain(work, UPKEEP_TIMEOUT_MS) }, this.clock)
-    );
+      new ConnectionWatchdog({ sql: this.dialect.sessions, pool, aside: (work) => this.maintain(work, UPKEEP_TIMEOUT_MS) }, this.clock);
+    // A stopped watchdog examines nothing, but still identifies sessions, so that the statement of a failed transaction can be cancelled.
+    if (this.options.watchdog === false) watchdog?.stop();
+    return watchdog;
   }
 
   /** A failed transaction keeps the storages enabled, because its late work must find it in order to be refused. */

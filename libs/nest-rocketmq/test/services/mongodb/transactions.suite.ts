@@ -134,7 +134,7 @@ export function mongoTransactions(world: MongoWorld): void {
     const { app, database, template, topic } = await world.start({ relay: false });
     const { keys, decisions } = app.get<MongoBackend>(BACKEND_TOKEN);
     for (const result of [null, {}, { ok: 1, value: null }, { ok: 1, value: {} }]) {
-      const spy = jest.spyOn(Collection.prototype, 'findOneAndUpdate').mockResolvedValue(result as never);
+      const spy = jest.spyOn(Collection.prototype, 'findOneAndUpdate').mockResolvedValue(result);
       const steps: Promise<unknown>[] = [
         keys.withoutTransaction().run(entryOf('7'), succeed),
         decisions.settle({ id: 'A', topic }, 0),

@@ -7,7 +7,6 @@ import {
   type DataVersion,
   type PopTableContent,
 } from '../../protocol/index.js';
-import { forEachInSlices, type TurnClock } from '../../runtime/index.js';
 import { rowWithin } from './copy-marks.js';
 import type { PopQueueState } from './pop-queue-state.js';
 import { OrderedRetries } from './ordered-retries.js';
@@ -235,17 +234,6 @@ export class OffsetTable {
   topicsOf(group: string): string[] {
     const end = keyOf('', group);
     return [...this.offsets.keys()].filter((key) => key.endsWith(end)).flatMap((key) => partsOf(key)?.topic ?? []);
-  }
-
-  /** `topicsOf` for all groups, in one pass over the table. */
-  async topicsByGroup(clock: TurnClock): Promise<ReadonlyMap<string, readonly string[]>> {
-    const topics = new Map<string, string[]>();
-    await forEachInSlices(clock, this.pairs(), ({ topic, group }) => {
-      const known = topics.get(group);
-      if (known === undefined) topics.set(group, [topic]);
-      else known.push(topic);
-    });
-    return topics;
   }
 
   groupsOf(topic: string): string[] {

@@ -195,7 +195,12 @@ export const consumingRequests = {
   /** How far every group is in every topic it committed in. As Java: AdminBrokerProcessor.fetchAllConsumeStatsInBroker. */
   GetBrokerConsumeStats: serve(GetBrokerConsumeStats, 'admin', anyBroker, async ({ header }, broker) => {
     const { clock, groups, offsets } = broker;
-    const topicsByGroup = await offsets.topicsByGroup(clock);
+    const topicsByGroup = new Map<string, string[]>();
+    await forEachInSlices(clock, offsets.pairs(), ({ topic, group }) => {
+      const known = topicsByGroup.get(group);
+      if (known === undefined) topicsByGroup.set(group, [topic]);
+      else known.push(topic);
+    });
     const totals = { totalDiff: 0, totalInflightDiff: 0 };
     const rowOf = async ({ groupName }: { readonly groupName: string }) => {
       const stats = await statsOfGroup(groupName, topicsByGroup.get(groupName) ?? [], header, broker);

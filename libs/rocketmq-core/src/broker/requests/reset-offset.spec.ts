@@ -1,6 +1,6 @@
 import { decodeResetOffsetBody, ResponseCode, type InvokeBrokerToResetOffset, type TopicConfig } from '../../protocol/index.js';
 import type { Request } from '../../remoting/index.js';
-import { silentLogger } from '../../runtime/index.js';
+import { silentLogger, SystemClock } from '../../runtime/index.js';
 import { OffsetTable } from '../offsets/offset-table.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 
@@ -23,7 +23,7 @@ function setUp(useServerSideResetOffset: boolean) {
     held: { wakeQueue: () => undefined },
     offsetsSaved: () => Promise.resolve(),
     config: { brokerName: 'b', useServerSideResetOffset },
-    clock: { nextTurn: setImmediate },
+    clock: new SystemClock(),
     logger: silentLogger,
   });
   const header = { topic: 'T', group: 'G', timestamp: 1, isForce: false };

@@ -9,6 +9,7 @@ import {
   TRANS_HALF_TOPIC,
 } from '../../protocol/index.js';
 import type { Request } from '../../remoting/index.js';
+import { SystemClock } from '../../runtime/index.js';
 import type { AppendOutcome, MessageDraft } from '../../store/index.js';
 import { GroupTable } from '../tables/group-table.js';
 import { RedeliveryTopics } from '../sending/redelivery-topics.js';
@@ -110,7 +111,7 @@ describe('a message that is sent back', () => {
     const originId = offsetMessageId({ ip: Buffer.from([10, 0, 0, 2]), port: 10_911 }, 4096);
     expect(propertiesOf()).toEqual({ KEYS: 'k', UNIQ_KEY: 'U', RETRY_TOPIC: 'T', ORIGIN_MESSAGE_ID: originId, WAIT: 'false', DELAY: '3' });
     expect(topics.find('%RETRY%G')).toMatchObject({ readQueueNums: 1, writeQueueNums: 1, perm: 6, topicSysFlag: 0 });
-    await stats.sample(10_000, { nextTurn: setImmediate });
+    await stats.sample(10_000, new SystemClock());
     expect(stats.view('SNDBCK_PUT_NUMS', 'T@G')).toBeDefined();
   });
 

@@ -112,8 +112,15 @@ export class Recovery {
     const { log, queues, cleanStop } = this.options;
     const { progress } = this;
     log.segments.load(!cleanStop);
-    const areComplete = await queues.load(!this.areQueuesClean, progress);
-    const areWhole = (await queues.recover(this.queuesCheckpointed, progress)) && areComplete;
+    const found: { topic: string; queueId: number }[][] = [];
+    await progress.forEach('listing the topics', queues.listTopicFolders(), (folder) => found.push(queues.adoptFolder(folder)));
+    await progress.forEach('loading the queues', found.flat(), ({ topic, queueId }) =>
+      queues.loadQueue(topic, queueId, !this.areQueuesClean),
+    );
+    await progress.forEach('finding the ends of the queues', queues.queues(), (queue) =>
+      queues.recoverQueue(queue, this.queuesCheckpointed),
+    );
+    const { areWhole } = queues;
     if (!areWhole) await this.invalidate('logicsMsgTimestamp');
     queues.dropBroken();
     await this.options.deletions.complete();

@@ -1,7 +1,6 @@
 import { isCorruption, isOperationFailed } from '../../base/index.js';
 import type { FileSystem, Logger } from '../../runtime/index.js';
 import { folderProblem } from '../paths.js';
-import type { RecoveryProgress } from '../recovery-progress.js';
 import { affordableHandles, HandleCache } from '../segments/handle-cache.js';
 import { SegmentList } from '../segments/segment-list.js';
 import { ConsumeQueue } from './consume-queue.js';
@@ -37,21 +36,22 @@ export class QueueTable {
     this.fileSize = Math.ceil(options.fileSize / ENTRY_SIZE) * ENTRY_SIZE;
   }
 
-  /**
-   * Loads the queues from the folder.
-   * @returns whether all of them are complete. Queues with missing files have to be dropped and rebuilt from the log
-   */
-  async load(afterCrash: boolean, progress: RecoveryProgress): Promise<boolean> {
-    const found: { topic: string; queueId: number }[] = [];
-    await progress.forEach('listing the topics', this.options.files.listSync(this.folder), (topicFolder) => {
-      const folder = `${this.folder}/${topicFolder}`;
-      if (!this.isFolder(folder)) return;
-      const topic = this.topicFolders.adopt(topicFolder);
-      for (const name of this.options.files.listSync(folder))
-        if (/^\d{1,10}$/.test(name) && this.isFolder(`${folder}/${name}`)) found.push({ topic, queueId: Number(name) });
-    });
-    await progress.forEach('loading the queues', found, ({ topic, queueId }) => this.loadQueue(topic, queueId, afterCrash));
+  /** False if a queue has missing or unreadable files. Such queues have to be dropped and rebuilt from the log. */
+  get areWhole(): boolean {
     return this.broken.length === 0;
+  }
+
+  listTopicFolders(): readonly string[] {
+    return this.options.files.listSync(this.folder);
+  }
+
+  /** Assigns an existing folder to its topic. @returns the queues in it, which are not yet loaded */
+  adoptFolder(topicFolder: string): { topic: string; queueId: number }[] {
+    const folder = `${this.folder}/${topicFolder}`;
+    if (!this.isFolder(folder)) return [];
+    const topic = this.topicFolders.adopt(topicFolder);
+    const names = this.options.files.listSync(folder).filter((name) => /^\d{1,10}$/.test(name) && this.isFolder(`${folder}/${name}`));
+    return names.map((name) => ({ topic, queueId: Number(name) }));
   }
 
   /** Asks the disk and not the operating system, because a Linux container may have a folder of a Mac as its volume. */
@@ -68,7 +68,7 @@ export class QueueTable {
     return this.options.files.statSync(path)?.isDirectory === true;
   }
 
-  private loadQueue(topic: string, queueId: number, afterCrash: boolean): void {
+  loadQueue(topic: string, queueId: number, afterCrash: boolean): void {
     const queue = this.getOrCreate(topic, queueId);
     try {
       queue.segments.load(afterCrash);
@@ -79,24 +79,16 @@ export class QueueTable {
     }
   }
 
-  /**
-   * Finds the end of each queue in its files, see `ConsumeQueue.recover`.
-   * @returns whether all queues could be read. The others have to be dropped and rebuilt from the log
-   */
-  async recover(trustedPhysicalOffset: number, progress: RecoveryProgress): Promise<boolean> {
-    let isReadable = true;
-    await progress.forEach('finding the ends of the queues', this.queues(), (queue) => {
-      try {
-        if (!this.broken.includes(queue)) queue.recover(trustedPhysicalOffset);
-      } catch (error) {
-        if (!isOperationFailed(error) || error.retriable) throw error;
-        const { topic, queueId } = queue;
-        this.options.logger.log('error', 'a consume queue is unreadable and will be rebuilt', { topic, queueId, error: error.message });
-        this.broken.push(queue);
-        isReadable = false;
-      }
-    });
-    return isReadable;
+  /** Finds the end of a queue in its files, see `ConsumeQueue.recover`. */
+  recoverQueue(queue: ConsumeQueue, trustedPhysicalOffset: number): void {
+    try {
+      if (!this.broken.includes(queue)) queue.recover(trustedPhysicalOffset);
+    } catch (error) {
+      if (!isOperationFailed(error) || error.retriable) throw error;
+      const { topic, queueId } = queue;
+      this.options.logger.log('error', 'a consume queue is unreadable and will be rebuilt', { topic, queueId, error: error.message });
+      this.broken.push(queue);
+    }
   }
 
   /** Removes the files of incomplete queues. These queues start empty. */

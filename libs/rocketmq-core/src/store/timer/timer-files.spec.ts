@@ -1,7 +1,7 @@
 import { crashPolicies, MemoryFileSystem } from '../../../testing/memory-file-system.js';
 import { SeededRandom } from '../../../testing/seeded-random.js';
 import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
-import { silentLogger } from '../../runtime/index.js';
+import { silentLogger, SystemClock } from '../../runtime/index.js';
 import { sampleOf, sizes } from '../../../test/kit/sizes.js';
 import { isDelete, isRoll, outMsOf, UNIT_SIZE, type TimerUnit } from './log-layout.js';
 import { decodeTimerCheckpoint } from './timer-checkpoint-file.js';
@@ -13,7 +13,7 @@ const flushNothing = () => Promise.resolve();
 
 function filesOn(disk: MemoryFileSystem, more: { logFileSize?: number; rollWindowSlots?: number; slotsTotal?: number } = {}): TimerFiles {
   return new TimerFiles({
-    clock: { nextTurn: setImmediate },
+    clock: new SystemClock(),
     files: disk,
     logger: silentLogger,
     root: '/store',

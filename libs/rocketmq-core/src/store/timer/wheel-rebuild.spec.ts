@@ -1,5 +1,5 @@
 import { MemoryFileSystem } from '../../../testing/memory-file-system.js';
-import { silentLogger } from '../../runtime/index.js';
+import { silentLogger, SystemClock } from '../../runtime/index.js';
 import { TimerFiles } from './timer-files.js';
 
 const NOW = 1_700_000_000_000;
@@ -12,7 +12,7 @@ describe('the wheel of the timer', () => {
 
   function open(): TimerFiles {
     const timer = new TimerFiles({
-      clock: { nextTurn: setImmediate },
+      clock: new SystemClock(),
       files,
       logger: silentLogger,
       root: '/store',
