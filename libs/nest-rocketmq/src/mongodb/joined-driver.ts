@@ -32,8 +32,7 @@ export type Observer = (operation: Operation, transaction: MongoTransaction | un
 type Cursor = Record<'next' | 'tryNext' | 'hasNext' | 'explain' | 'clone' | 'count', Step> & {
   readonly closed: boolean;
   bufferedCount(): number;
-  map(transform: unknown): Cursor;
-  stream(options?: Document): Readable;
+  stream(options?: { readonly transform?: (row: unknown) => unknown }): Readable;
 } & AsyncIterable<unknown>;
 
 /** A collection, a database, a session or the client itself. `client` is the only member used here that the driver does not document. */
@@ -117,8 +116,12 @@ function openCursor(call: Call, operation: Operation, observe: (run: Step) => Pr
     cursor[name] = async () => (cursor.bufferedCount() > 0 || cursor.closed || (await observe(fetch)) === true ? step() : end);
   }
   if (!isJoined) return cursor;
-  // The streams of version 5 bypass the three methods, and take an interrupted query for a complete one.
-  cursor.stream = (options) => Readable.from(options?.transform === undefined ? cursor : cursor.map(options.transform));
+  // The streams of version 5 bypass the three methods, and those of all versions take an interrupted query for a complete one.
+  cursor.stream = (options) => {
+    const [rows, transform] = [Readable.from(cursor), options?.transform];
+    // The driver refuses `cursor.map` once the cursor has been read.
+    return transform ? rows.map((row) => transform(row)) : rows;
+  };
   // These bypass them in every version, and a clone would also drop the session.
   for (const name of ['explain', 'clone', 'count'] as const) cursor[name] = () => transaction.refuse(cannotJoin(`cursor.${name}`));
   return cursor;

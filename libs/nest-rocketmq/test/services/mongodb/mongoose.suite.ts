@@ -148,6 +148,15 @@ export function mongooseCode(world: MongoWorld, load: () => Promise<Mongoose>): 
     expect(await value()).toBe(5);
   });
 
+  it('transforms the stream of a cursor that has already been read, as versions 5 and 6 of the driver do', async () => {
+    await transact(async () => {
+      const cursor = connection.getClient().db().collection('counters').find();
+      await cursor.hasNext();
+      const stream: (options: object) => ReturnType<typeof cursor.stream> = cursor.stream.bind(cursor);
+      expect(await stream({ transform: ({ n }: { n: number }) => `n=${n}` }).toArray()).toEqual(['n=0']);
+    });
+  });
+
   it('refuses transactions after the connection has been opened again, because its new client would not join', async () => {
     const reopened = connection.base.createConnection(world.server.url);
     const { app, database } = await world.start({ adapter: mongooseAdapter(reopened), relay: false });
