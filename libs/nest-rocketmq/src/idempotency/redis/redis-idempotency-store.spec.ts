@@ -20,6 +20,16 @@ describe('RedisIdempotencyStore', () => {
     expect(calls).toMatchObject(['1000', '60000'].map((ms) => ({ keys, arguments: [token, 'done', ms] })));
   });
 
+  it.each([
+    [0, '1'],
+    [-5, '1'],
+    [Infinity, '9007199254740991'],
+  ])('turns a ttlMs of %d into a time that Redis accepts', async (ttlMs, expected) => {
+    const { store, calls } = storeThatReplies(0);
+    await store.run({ ...entry, ttlMs }, () => Promise.resolve());
+    expect(calls[1]?.arguments[2]).toBe(expected);
+  });
+
   it('releases its own lease when the handler fails', async () => {
     const { store, calls } = storeThatReplies(0);
     await expect(store.run(entry, fail)).rejects.toThrow('the handler failed');
