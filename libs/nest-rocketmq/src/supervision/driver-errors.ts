@@ -143,6 +143,12 @@ const CONFLICT_CODES = ['40001', '40P01', '1213', '1467', '1020', 'P2034', 'Tran
 /** Whether the transaction was the victim of a deadlock or of a serialization failure, so that it may succeed if it runs again. */
 export const isConflict = (thrown: unknown): boolean => failureOf(thrown).codes.some((code) => CONFLICT_CODES.includes(code));
 
+/** Whether the code of a conflict has the type that this database gives it. An SQLSTATE is text, and only MySQL has error numbers. */
+export function isConflictOf(dialect: string, thrown: unknown): boolean {
+  const { code } = rootCause(thrown);
+  return isConflict(thrown) && (typeof code !== 'number' || (dialect === 'mysql' && code !== 40001));
+}
+
 /** Whether a statement did not get a lock in time, or at once with NOWAIT. MariaDB reports both as 1205. */
 export const isLockTimeout = (thrown: unknown): boolean => failureOf(thrown).codes.some((code) => ['55P03', '1205', '3572'].includes(code));
 

@@ -2,7 +2,7 @@ import type { Timer } from 'rocketmq-core/client';
 import { JoinRefusedError, OR_WITHOUT_TRANSACTION, TransactionEndedError } from '../../errors.js';
 import type { Query } from '../base/database-adapter.js';
 import type { Claim, CommitSteps } from '../base/dialect.js';
-import { causeText, isConflict, isSqlError } from '../../supervision/driver-errors.js';
+import { causeText, isConflict, isConflictOf, isSqlError } from '../../supervision/driver-errors.js';
 import { within } from '../../within.js';
 import { DeferredEffects, type HookOwner } from './hooks-in-savepoints.js';
 import {
@@ -147,7 +147,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
   /** An adapter without a guard hides the application's statements, so only the shape of an error can show its origin. */
   get databaseError(): unknown {
     const { cause, databaseError } = this.state;
-    return !this.isGuarded && isSqlError(cause) ? cause : databaseError;
+    return !this.isGuarded && (isSqlError(cause) || isConflictOf(this.server.dialect, cause)) ? cause : databaseError;
   }
 
   readonly query: Query = Object.assign((text: string, values: unknown[] = []) => this.send(text, values), {

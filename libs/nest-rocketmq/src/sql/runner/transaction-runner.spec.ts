@@ -53,6 +53,21 @@ describe('TransactionRunner', () => {
     expect(order.join('')).toBe('ababa');
   });
 
+  it.each([
+    ['postgres', '40001', true],
+    ['postgres', '40P01', true],
+    ['postgres', 40001, false],
+    ['postgres', 1213, false],
+    ['mysql', 1213, true],
+    ['mysql', 40001, false],
+  ] as const)('decides whether a custom adapter for %s reports a conflict with the bare code %j', async (dialect, code, isOfDatabase) => {
+    const error = Object.assign(new Error('failed'), { code });
+    const causes: unknown[] = [];
+    const runner = new TransactionRunner({ ...adapterOn({}, 10), dialect }, { onFailure: (cause) => causes.push(cause) }, new FakeClock());
+    await expect(runner.run(() => Promise.reject(error))).rejects.toBe(error);
+    expect(causes).toEqual([isOfDatabase ? error : undefined]);
+  });
+
   it('lets a request go before the backlog of a listener, without starving that listener', async () => {
     const runner = new TransactionRunner(adapterOn({}, 10), { transactionsMax: 1 }, new FakeClock());
     const order: string[] = [];
