@@ -13,6 +13,8 @@ export interface JoinedMessage {
 export interface StoreMessages {
   /** Undefined if the application has opened the transaction itself. */
   readonly transaction: object | undefined;
+  /** Called before any codec or interceptor. It throws if the call has to run on its own, and `join` then calls `alone`. */
+  admit(options: Pick<SendOptions, 'selector'>): void;
   /** Stores the messages of one call in the transaction, and returns a result for each. */
   add(messages: readonly JoinedMessage[]): Promise<SendResult[]>;
 }
@@ -23,8 +25,8 @@ export interface SendScope {
   takesSends(): boolean;
   /** Runs a send as part of the transaction. It calls `alone` instead if the transaction commits first. */
   join<T>(sender: RocketMQConnection, joined: (store: StoreMessages) => Promise<T>, alone: () => Promise<T>): Promise<T>;
-  /** Fails the transaction. @throws JoinRefusedError */
-  refuse(text: string): never;
+  /** Fails the transaction, or only warns if the application has opened it with its library alone. @throws JoinRefusedError */
+  refuse(text: string): void;
 }
 
 /** A database without an outbox can only report the sends that bypass its transactions. */

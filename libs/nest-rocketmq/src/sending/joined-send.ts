@@ -11,6 +11,7 @@ export async function storeOne(
   draft: Draft,
   kind: 'send' | 'oneway' = 'send',
 ): Promise<SendResult> {
+  store.admit(draft.options);
   if (kind === 'oneway') assertGeneratedId(draft.options, 'a one-way message');
   const options = plainSendOptionsOf(draft.options);
   const repeatableId = repeatableIdOf(draft, store.transaction);

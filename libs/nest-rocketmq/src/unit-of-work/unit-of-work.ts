@@ -26,6 +26,13 @@ export interface OpenTransaction {
   fail(cause: unknown): void;
 }
 
+/** What is known about a transaction that the application has opened itself. */
+export interface Adoption {
+  /** Whether the code is inside `database.transaction`, where work that cannot join is refused. Elsewhere, it runs on its own. */
+  readonly isExplicit?: boolean;
+  readonly isRolledBack?: () => boolean;
+}
+
 /** The transactions of one database. Each member refers to the transaction of the calling code. */
 export interface UnitOfWork<Tx = unknown> {
   readonly current: Tx | undefined;
@@ -34,6 +41,7 @@ export interface UnitOfWork<Tx = unknown> {
   readonly managed: OpenTransaction | undefined;
   /** The sends for which `database.transaction` waits in such a transaction. */
   readonly adoptedSends?: Promise<unknown>[] | undefined;
+  readonly adoption?: Adoption | undefined;
   runOrJoin<T>(
     work: (transaction: Tx) => PromiseLike<T>,
     options: DatabaseTransactionOptions & { readonly signal?: AbortSignal | undefined },

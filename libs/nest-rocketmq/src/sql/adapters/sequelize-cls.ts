@@ -1,6 +1,5 @@
 // With `Sequelize.useCLS`, every query uses the transaction of its context, even inside `database.transaction`. Sends and hooks must follow it too.
-import { InvalidInput } from 'rocketmq-core/client';
-import { isStrict, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import { isStrict } from '../../unit-of-work/isolation-level.js';
 import type { Guard, OwnTransactions } from '../base/interception.js';
 import { ownerOf, type Connection } from './library-pool.js';
 import { called, hasMethods, ignore, wrapMethod, type Methods } from './pools.js';
@@ -28,6 +27,8 @@ export interface ClsSequelize extends Methods<'transaction'> {
 const namespaceOf = (sequelize: object) => (sequelize.constructor as { _cls?: Methods<'get' | 'set' | 'run'> })._cls;
 
 export const rootOf = (transaction: Transaction): Transaction => (transaction.parent ? rootOf(transaction.parent) : transaction);
+
+const isRolledBack = ({ finished, parent }: Transaction): boolean => finished === 'rollback' || (parent ? isRolledBack(parent) : false);
 
 /** A read-only transaction cannot store a message, and has no writes for one to follow. */
 function currentOf(sequelize: object): Transaction | undefined {
@@ -77,7 +78,7 @@ export function withJoinedSends(sequelize: ClsSequelize, work: () => Promise<unk
   // Sequelize numbers the savepoints of each depth from 1, and gives a parent the name of its child, so a rollback would stop at the child.
   const { name } = current;
   if (current.parent) current.savepoints = current.parent.savepoints;
-  return (sequelize[AROUND]?.(work) ?? work()).finally(async () => {
+  return (sequelize[AROUND]?.(work, () => isRolledBack(current)) ?? work()).finally(async () => {
     await current[LAST_NESTED];
     current.name = name;
   });
@@ -86,12 +87,11 @@ export function withJoinedSends(sequelize: ClsSequelize, work: () => Promise<unk
 export const clsGuard = (sequelize: ClsSequelize): Pick<Guard<Transaction>, 'own' | 'suspend'> => ({
   own: {
     current: () => currentOf(sequelize),
-    nest<T>(parent: Transaction, work: (transaction: Transaction) => PromiseLike<T>, level?: IsolationLevel) {
-      if (isStrict(level) && ![level, 'SERIALIZABLE'].includes(rootOf(parent).options.isolationLevel))
-        throw new InvalidInput(
-          'isolationLevel',
-          `pass isolationLevel: '${level}' to the sequelize.transaction that this transaction joins`,
-        );
+    obstacle: (parent, level) =>
+      isStrict(level) && ![level, 'SERIALIZABLE'].includes(rootOf(parent).options.isolationLevel)
+        ? `pass isolationLevel: '${level}' to the surrounding sequelize.transaction`
+        : undefined,
+    nest<T>(parent: Transaction, work: (transaction: Transaction) => PromiseLike<T>) {
       const run = (nested: Transaction) => inSavepoint(nested, work);
       // The savepoints take turns, because the rollback of one would undo the others.
       const result = Promise.resolve(parent[LAST_NESTED]).then(() => sequelize.transaction({ transaction: parent }, run) as Promise<T>);

@@ -60,7 +60,7 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
     await connection.stores.add(this);
     connection.stores.addTask(this.pool.probe);
     const own = connection.isRecommended ? options.adapter.guard?.own : undefined;
-    own?.wrapWith((work) => this.transactions.adopt(work));
+    own?.wrapWith((work, isRolledBack) => this.transactions.adopt(work, { isRolledBack }));
     const stop = () => this.transactions.abortListeners().then(() => own?.wrapWith(undefined));
     connection.stores.addTask({ start: () => undefined, stop });
     addRelay(connection, this.destinations, this.tables.outbox, options.relay);

@@ -1,4 +1,5 @@
 import { DatabaseScope } from '../../async-storages.js';
+import type { Adoption } from '../../unit-of-work/unit-of-work.js';
 import type { InnerTransaction } from './inner-transaction.js';
 
 /** What the calling code runs in. A frame without a transaction marks code that has left all transactions on purpose. */
@@ -23,9 +24,27 @@ export interface Frame<Transaction = unknown> {
   readonly mayDeferBegin?: boolean;
   /** Set while `database.transaction` is inside the transaction of a `@Transactional()` method. It waits for these sends. */
   adoptedSends?: Promise<unknown>[] | undefined;
+  readonly adoption?: Adoption | undefined;
 }
 
 export type TransactionScope<Transaction = unknown> = DatabaseScope<Frame<Transaction>>;
+
+/** Lets the sends of the work join the transaction that the application has opened around it, and waits for them. */
+export async function runAdopted<T, Transaction>(
+  scope: TransactionScope<Transaction>,
+  adoption: Adoption,
+  work: () => PromiseLike<T>,
+): Promise<T> {
+  const outer = scope.getStore();
+  const sends: Promise<unknown>[] = [];
+  const frame: Frame<Transaction> = { ...outer, adoptedSends: sends, adoption: { ...outer?.adoption, ...adoption } };
+  try {
+    return await scope.run(frame, async () => work());
+  } finally {
+    while (sends.length > 0) await Promise.allSettled(sends.splice(0));
+    frame.adoptedSends = undefined;
+  }
+}
 
 const key = Symbol.for('nest-rocketmq.transaction-scope');
 

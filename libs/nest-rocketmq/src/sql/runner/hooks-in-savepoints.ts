@@ -122,8 +122,12 @@ export function hooksOfOwn<Tx>(owner: HookOwner<Tx>): Hooks | undefined {
   const { guard } = owner.adapter;
   const transaction = guard?.own?.current();
   if (transaction === undefined) return undefined;
+  // A hook may send after a rollback, unlike other late work.
+  const frame = { ...owner.scope.getStore(), adoption: undefined };
   const afterCompletion = (hook: EndHook) => {
-    const bound = bindToCaller((isCommitted: boolean) => guard?.suspend?.(async () => await hook(isCommitted)));
+    const bound = bindToCaller((isCommitted: boolean) =>
+      guard?.suspend?.(async () => await owner.scope.run(frame, () => hook(isCommitted))),
+    );
     return Promise.resolve(guard?.own?.onEnd(transaction, (isCommitted) => runEndHooks([bound], isCommitted, owner)));
   };
   return { afterCompletion, afterCommit: (work) => afterCompletion((isCommitted) => isCommitted && work()) };

@@ -14,9 +14,10 @@ import { KeyWaits } from './key-waits.js';
 import type { RunnerOptions, RunOptions, UpkeepOptions } from './runner-options.js';
 import type { TransactionSession } from './transaction-session.js';
 import { ManagedTransaction, type Opening, type TransactionOwner } from './managed-transaction.js';
-import { scopeOf, type Frame } from '../joining/transaction-scope.js';
+import { runAdopted, scopeOf, type Frame } from '../joining/transaction-scope.js';
 import { untraced } from '../../telemetry/untraced.js';
-import { CONNECTION_TIMEOUT_MS, TRANSACTION_TIMEOUT_MS, UPKEEP_TIMEOUT_MS, type UnitOfWork } from '../../unit-of-work/unit-of-work.js';
+import { CONNECTION_TIMEOUT_MS, TRANSACTION_TIMEOUT_MS, UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
+import type { Adoption, UnitOfWork } from '../../unit-of-work/unit-of-work.js';
 import { sharesSnapshot } from './risks-without-defaults.js';
 import { IsolationChoice } from '../joining/mysql-isolation-choice.js';
 import { storageUsers } from '../../async-storages.js';
@@ -146,9 +147,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     const { managed, current } = this;
     // The application has opened this transaction itself, with a `@Transactional()` method.
     if (current !== undefined && current !== managed?.client)
-      return managed === undefined
-        ? this.adopt(() => this.adapter.guard?.own?.nest(current, work, options.isolationLevel) ?? work(current))
-        : work(current);
+      return managed === undefined ? this.joinOwn(current, work, options) : work(current);
     const alone = () => this.run(work, options);
     return managed === undefined ? alone() : managed.route(() => managed.join(() => work(managed.client), options.isolationLevel), alone);
   }
@@ -287,17 +286,21 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     return this.owner.scope.getStore()?.adoptedSends;
   }
 
-  /** Lets the sends of the work join the transaction that the application has opened around it. */
-  async adopt<T>(work: () => PromiseLike<T>): Promise<T> {
-    const { scope } = this.owner;
-    const sends: Promise<unknown>[] = [];
-    const frame: Frame<ManagedTransaction<Tx>> = { ...scope.getStore(), adoptedSends: sends };
-    try {
-      return await scope.run(frame, async () => this.around(work));
-    } finally {
-      while (sends.length > 0) await Promise.allSettled(sends.splice(0));
-      frame.adoptedSends = undefined;
-    }
+  get adoption(): Adoption | undefined {
+    return this.managed === undefined ? this.owner.scope.getStore()?.adoption : undefined;
+  }
+
+  adopt<T>(work: () => PromiseLike<T>, adoption: Adoption): Promise<T> {
+    return runAdopted(this.owner.scope, adoption, () => this.around(work));
+  }
+
+  private joinOwn<T>(current: Tx, work: (transaction: Tx) => PromiseLike<T>, options: RunOptions): Promise<T> {
+    const own = this.adapter.guard?.own;
+    const obstacle = own?.obstacle(current, options.isolationLevel);
+    if (obstacle === undefined) return this.adopt(() => own?.nest(current, work) ?? work(current), { isExplicit: true });
+    if (this.adoption?.isExplicit === true) throw new InvalidInput('isolationLevel', obstacle);
+    this.options.warnOnce?.(`database.transaction commits on its own, even if the transaction around it rolls back: ${obstacle}`);
+    return this.run(work, options);
   }
 
   private around<T>(work: () => T): T {

@@ -27,7 +27,9 @@ export class TransactionLog<Tx> extends Table<Tx, LogSql> implements DecisionLog
   }
 
   get isInTransaction(): boolean {
-    return this.runner.current !== undefined;
+    const { current, adoption, owner } = this.runner;
+    // Beside one of the application's `OwnTransactions`, a transactional send opens its own.
+    return current !== undefined && (current !== owner.adapter.guard?.own?.current() || adoption?.isExplicit === true);
   }
 
   /** Runs the local transaction. Never rejects. */

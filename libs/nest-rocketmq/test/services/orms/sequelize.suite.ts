@@ -102,13 +102,54 @@ export function sequelizeDetails(world: World, url: () => string): void {
     const request = async () => {
       await place('plain');
       await Promise.allSettled([database.transaction(failing), database.transaction(() => place('service'))]);
-      await expect(database.transaction(failing, { isolationLevel: 'SERIALIZABLE' })).rejects.toThrow('sequelize.transaction');
+      const stricter = () => database.transaction(failing, { isolationLevel: 'SERIALIZABLE' });
+      await expect(database.transaction(stricter)).rejects.toThrow('sequelize.transaction');
       await database.outside(() => place('outside'));
       if (end === 'rollback') throw refusal;
     };
     expect(await withCls(request)).toBe(end === 'rollback' ? refusal : undefined);
     await service.outboxSent();
     expect([await world.count('writes'), await world.published(), hooks]).toEqual([kept.length, kept, kept]);
+  });
+
+  it.each([{}, RECOMMENDED.rocketmq])(
+    'runs work that cannot join a transaction of useCLS on its own, with the options %j',
+    async (given) => {
+      const { database, template, warnings } = await world.start({ rocketmq: { ...given, producer: { group: world.topic } } });
+      const write = (id: string) => (transaction: unknown) => writes().create({ id }, { transaction });
+      const transactional = () => database.sendInTransaction({ destination: world.topic, payload: 'half' }, write('half'));
+      const options = { selector: <Queue>(queues: readonly Queue[]) => queues[0] as Queue };
+      const request = async () => {
+        await transactional();
+        await template.send(world.topic, 'one', options);
+        await template.sendBatch(world.topic, ['batch'], options);
+        await database.transaction(write('strict'), { isolationLevel: 'SERIALIZABLE' });
+        await expect(database.transaction(transactional)).rejects.toThrow('cannot join');
+        throw refusal;
+      };
+      expect(await withCls(request)).toBe(refusal);
+      await eventually(async () => (await world.published()).length >= 3);
+      expect([await world.count('writes'), (await world.published<string>()).sort()]).toEqual([2, ['batch', 'half', 'one']]);
+      expect(warnings.filter((text) => /cannot join its|commits on its own/.test(text))).toHaveLength('defaults' in given ? 2 : 1);
+    },
+  );
+
+  it.each([
+    { end: 'commit', sent: ['hook', 'late', 'late'] },
+    { end: 'rollback', sent: ['hook'] },
+  ])('lets a late send follow the $end of a transaction of useCLS', async ({ end, sent }) => {
+    const { database, template } = await world.start(RECOMMENDED);
+    const sends: (() => Promise<unknown>)[] = [];
+    const sendLater = () => Promise.resolve(sends.push(AsyncLocalStorage.bind(() => template.send(world.topic, 'late'))));
+    await withCls(async () => {
+      await sendLater();
+      await database.transaction(sendLater);
+      await database.afterCompletion(() => template.send(world.topic, 'hook'));
+      if (end === 'rollback') throw refusal;
+    });
+    const results = await Promise.all(sends.map((send) => send().catch((error: unknown) => error)));
+    expect(results.filter((result) => result instanceof TransactionEndedError)).toHaveLength(3 - sent.length);
+    expect((await world.published<string>()).sort()).toEqual(sent);
   });
 
   it.each(['directly', 'in a savepoint'])('reports the true end of a transaction of useCLS once, after a fatal error %s', async (place) => {
