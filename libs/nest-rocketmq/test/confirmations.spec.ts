@@ -2,17 +2,26 @@
 import 'reflect-metadata';
 import { randomUUID } from 'node:crypto';
 import { jest } from '@jest/globals';
+import { Logger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 import { type ClientInstance, type ConsumeResult, movePileUp, type OutgoingMessage, type PushConsumerOptions } from 'rocketmq-core/client';
 import { eventually, type FakeClock } from 'rocketmq-core/testing';
+import { MemberSubscriptions } from '../../rocketmq-core/src/client/consumer/members/member-subscriptions.js';
+import { ProcessQueue } from '../../rocketmq-core/src/client/consumer/push/delivery/process-queue.js';
+import { Forwarder, type ForwarderParts } from '../../rocketmq-core/src/client/consumer/push/forwarding/forwarder.js';
+import { subscribe } from '../../rocketmq-core/src/client/consumer/subscription-table.js';
+import { subscriptionData } from '../../rocketmq-core/src/client/instance/group-table.js';
 import {
+  parseOffsetMessageId,
   propertyOf,
+  REVIVE_TOPIC_PREFIX,
   SCHEDULE_TOPIC,
   TIMER_TOPIC,
   TRANS_CHECK_MAX_TIME_TOPIC,
   TRANS_HALF_TOPIC,
 } from '../../rocketmq-core/src/protocol/index.js';
 import { type AppendOutcome, MessageStore } from '../../rocketmq-core/src/store/index.js';
+import { storedMessage } from '../../rocketmq-core/testing/stored-message.js';
 import { Bed } from '../../rocketmq-grpc/test/kit/bed.js';
 import { RocketMQHealthIndicator } from '../src/health/index.js';
 import { OutboxRelay, RocketMQConnection, RocketMQListenerRegistry, RocketMQModule, type SendInterceptor } from '../src/index.js';
@@ -105,15 +114,18 @@ const until = (holds: () => boolean | Promise<boolean>) => eventually(String(hol
 const send = async (more: Partial<OutgoingMessage> = {}) => (await connection.producer()).send({ topic: name, body: 'order', ...more });
 const subscription = () => ({ group: name, subscriptions: new Map([[name, '*']]), consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' }) as const;
 
-async function relay({ rows = 1, key = '', attributes = {}, through = connection, isCustomStore = false, isCustomSend = false } = {}) {
+async function relay({ rows = 1, key = '', attributes = {}, through = connection, isCustomStore = false, customSend = '' } = {}) {
   const { clock } = through;
   const table = new SimulatedTable(clock as FakeClock);
   for (let row = 0; row < rows; row += 1)
     table.insert({ id: randomUUID(), topic: name, body: Buffer.from('order'), orderingKey: key || undefined, attributes })();
   const running = new OutboxRelay({
     store: table.store(isCustomStore),
-    send: async (message, _, messageId) => (await through.producer()).send(message, { messageId }),
-    transport: isCustomSend ? undefined : new ConnectionTransport(through, { sent: 0 }),
+    send: async (message, _, messageId) => {
+      const producer = await through.producer();
+      return customSend === 'sendBatch' ? producer.sendBatch([message]) : producer.send(message, { messageId });
+    },
+    transport: customSend ? undefined : new ConnectionTransport(through, { sent: 0 }),
     options: { backoffMaxMs: 1000 },
     logger: { log: () => undefined },
     clock,
@@ -172,8 +184,52 @@ async function forwardByGateway(): Promise<void> {
   await until(async () => (await grpc.call('ForwardMessageToDeadLetterQueue', request)).code === 'OK');
 }
 
+/** The other member fails and counts no attempts, as a Java consumer does. @returns the attempts that were counted locally */
+async function forward(reconsumeTimes: number): Promise<number | undefined> {
+  await createTopic(`%RETRY%${name}`);
+  const { queue, messageId, offsetMessageId } = await send({ tags: 'other' });
+  const taking = (tag: string) => new MemberSubscriptions([subscriptionData(subscribe(name, tag, 1))]);
+  const fail = () => Promise.resolve({ kind: 'failed', report: undefined } as const);
+  const ignore = () => undefined;
+  const processQueue = new ProcessQueue(queue);
+  const consumer = client.pushConsumer({ ...subscription(), onMessage: ignore });
+  const forwarder = new Forwarder(processQueue, {
+    group: name,
+    order: 'none',
+    peers: { own: taking('own'), differing: new Map([['java', taking('other')]]), isKnown: true, isStopped: false, whenKnown: ignore },
+    takers: { deliver: fail, cancel: fail },
+    submit: ignore,
+    progress: ignore,
+    redelivery: (consumer as unknown as { parts: ForwarderParts }).parts.redelivery,
+    attempts: { isFailing: false, failed: ignore, passed: ignore },
+    clock: bed.clock,
+  });
+  const place = { topic: name, queueOffset: 0, physicalOffset: parseOffsetMessageId(offsetMessageId)?.physicalOffset ?? -1 };
+  const message = storedMessage({ ...place, reconsumeTimes, properties: { TAGS: 'other', UNIQ_KEY: messageId } });
+  const cached = processQueue.put([message], { minOffset: 0, maxOffset: 1 });
+  forwarder.deliver(cached);
+  await until(() => processQueue.count === 0);
+  return cached[0]?.localFailures;
+}
+
+async function expireLease(): Promise<void> {
+  const { queue } = await send();
+  const grpc = bed.client();
+  await until(async () => {
+    // After an unconfirmed copy, the original is delivered again as a first attempt.
+    for (const { systemProperties } of await grpc.poll(name, name))
+      if (systemProperties.deliveryAttempt === 1) await grpc.change(name, name, systemProperties.receiptHandle ?? '', 0.1);
+    return (await bed.admin.offsets.consumerOffset(name, queue)) === 1;
+  });
+}
+
+async function revive(): Promise<void> {
+  const checkpoint = { c: name, t: name, q: 0, so: (await send()).queueOffset, n: 1, pt: Date.now() - 60_000, it: 1000 };
+  await send({ topic: `${REVIVE_TOPIC_PREFIX}DefaultCluster`, tags: 'ck', body: JSON.stringify(checkpoint) });
+}
+
 /** @param pattern a topic, in which `*` stands for the name of the test */
-const to = (pattern: string) => (write: Write) => write.topic === pattern.replace('*', name);
+const to = (pattern: string) => (write: Write) => write.topic === pattern.replaceAll('*', name);
 const ofClient = (isCopy: Place['isCopy'], run: Place['run']): Place => ({ isClient: true, isCopy, run });
 const swallow: SendInterceptor = (_, next) => next().catch(() => undefined);
 const HOUR_MS = 3_600_000;
@@ -189,7 +245,7 @@ const places: Record<string, Place> = {
     relay({ attributes: { deliverAt: Date.now() + HOUR_MS }, isCustomStore: true }),
   ),
   'a relay whose interceptor catches errors': ofClient(to('*'), () => relay({ through: connect([swallow]) })),
-  'a relay with a custom send': ofClient(to('*'), () => relay({ isCustomSend: true })),
+  'a relay with a custom send': ofClient(to('*'), () => relay({ customSend: 'send' })),
   'a retry with an exact delay': ofClient(
     ({ topic }) => [TIMER_TOPIC, SCHEDULE_TOPIC].includes(topic),
     () => consume({ retry: true, delayMs: HOUR_MS + 1 }),
@@ -199,6 +255,10 @@ const places: Record<string, Place> = {
   'a resent dead letter': ofClient(to('%RETRY%*'), resend),
   'the move of a pile-up': ofClient(to('*-wide'), move),
   'a retry that the broker copies': { isCopy: to(SCHEDULE_TOPIC), run: () => consume({ retry: true }) },
+  'the retry of a forwarded message': { isCopy: to(SCHEDULE_TOPIC), run: () => forward(0) },
+  'the dead letter of a forwarded message': ofClient(to('%DLQ%*'), () => forward(16)),
+  'the retry of an expired lease': { isCopy: to('%RETRY%*_*'), run: expireLease },
+  'a POP checkpoint of Apache': { isCopy: to('%RETRY%*_*'), run: revive },
   'a delay level': { isCopy: to('*'), run: () => send({ delayTimeLevel: 1 }) },
   'the timer': { isCopy: to('*'), run: () => send({ delayMs: 1000 }) },
   'the dead letter of an expired lease': { isCopy: to('%DLQ%*'), run: abandonLease },
@@ -227,6 +287,21 @@ describe.each(Object.entries(places))('%s', (_, { isClient, isCopy, run }) => {
   );
 });
 
+describe('custom code in a relay', () => {
+  it.each(RESULTS)('keeps the row until sendBatch is confirmed, if the first attempt gets %s', async (result) => {
+    let writes = 0;
+    resultOf = ({ topic }) => (topic === name && (writes += 1) === 1 ? result : 'ok');
+    await relay({ customSend: 'sendBatch' });
+    expect(writes).toBe(RESULTS.indexOf(result) < 2 ? 1 : 2);
+  });
+
+  it('warns once about an interceptor that drops messages', async () => {
+    const warn = jest.spyOn(Logger.prototype, 'warn').mockImplementation(() => undefined);
+    await relay({ rows: 2, through: connect([() => Promise.resolve()]) });
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('without calling next')]]);
+  });
+});
+
 describe('a status that lasts', () => {
   const problems = async () => (await connection.problems.read()).problems;
 
@@ -248,6 +323,25 @@ describe('a status that lasts', () => {
     expect(await problems()).toEqual([]);
   });
 
+  it('uses no attempt of a message whose retry is not confirmed', async () => {
+    await Promise.all([createTopic(`%RETRY%${name}`), send()]);
+    resultOf = () => 'flush-slave-timeout';
+    const failures: number[] = [];
+    const consumer = client.pushConsumer({
+      ...subscription(),
+      onMessage: ({ reconsumeTimes }) => (failures.push(reconsumeTimes) === 1 ? { retry: true } : undefined),
+    });
+    await consumer.start();
+    await until(() => failures.length === 2);
+    expect(failures).toEqual([0, 0]);
+  });
+
+  it('uses no attempt of a forwarded message whose retry is not confirmed', async () => {
+    let copies = 0;
+    resultOf = ({ topic }) => (topic === SCHEDULE_TOPIC && (copies += 1) <= 2 ? 'flush-slave-timeout' : 'ok');
+    expect([await forward(0), copies]).toEqual([0, 3]);
+  });
+
   it('lets only one message of a backlog probe the broker after each pause', async () => {
     const rows = 20;
     const endMs = connection.clock.monotonic() + 3500;
@@ -256,5 +350,55 @@ describe('a status that lasts', () => {
     await relay({ rows, isCustomStore: true });
     expect(unconfirmed).toBeGreaterThan(rows);
     expect(unconfirmed).toBeLessThanOrEqual(rows + 3);
+  });
+});
+
+/** These places leave the repeat to their caller. Each function prepares a request, which resolves with true if it reports success. */
+const requests: [title: string, accepted: number, prepare: () => Promise<() => Promise<boolean>>][] = [
+  ['a send of the gateway', 1, () => Promise.resolve(async () => (await bed.client().send(name)).code === 'OK')],
+  [
+    'the state record of a dead letter',
+    2,
+    () => consume(REJECTED).then(() => async () => (await client.deadLetters().dismiss(name)) === 1),
+  ],
+  [
+    'a recall',
+    1,
+    async () => {
+      const { recallHandle = '', messageId } = await send({ delayMs: HOUR_MS });
+      return async () => (await (await connection.producer()).recall(name, recallHandle)) === messageId;
+    },
+  ],
+  [
+    'a half message',
+    1,
+    async () => {
+      const executeLocalTransaction = jest.fn(() => 'rollback' as const);
+      const listeners = { orders: { executeLocalTransaction, checkLocalTransaction: () => 'rollback' as const } };
+      const producer = client.transactionProducer({ group: name, listeners });
+      await producer.start();
+      const hasRun = () => executeLocalTransaction.mock.calls.length > 0;
+      return () => producer.sendInTransaction({ topic: name, body: 'order' }, undefined).then(hasRun, hasRun);
+    },
+  ],
+  [
+    'a resumed transaction',
+    1,
+    async () => {
+      const { transactions } = bed.admin;
+      const abandoned = async () => (await transactions.givenUp()).items[0]?.message.offsetMessageId ?? '';
+      if ((await abandoned()) === '') await transact('unknown', 'unknown');
+      await until(async () => (await abandoned()) !== '');
+      const id = await abandoned();
+      return () => transactions.resumeCheck(name, id).then(() => true);
+    },
+  ],
+];
+
+describe.each(requests)('%s', (_, accepted, prepare) => {
+  it.each(RESULTS.map((result, at) => [at < accepted ? 'succeeds' : 'fails', result]))('%s if its write gets %s', async (end, result) => {
+    const request = await prepare();
+    resultOf = () => result;
+    expect(await request().catch(() => false)).toBe(end === 'succeeds');
   });
 });

@@ -1,5 +1,6 @@
 import { SystemClock, type OutgoingMessage, type Producer, type SendResult } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import { distinctWarnings } from '../listener/listener-warnings.js';
 import { checksumOf, STABLE_ID } from '../listener/message-ids.js';
 import { propertiesOf } from '../telemetry/send-attributes.js';
 import { within } from '../within.js';
@@ -22,6 +23,7 @@ const withChecksum = (message: OutgoingMessage): OutgoingMessage => ({
 export class ConnectionTransport implements RelayTransport {
   /** Tests move the clock of the connection ahead, while the database keeps real time. */
   private readonly realClock = new SystemClock();
+  private readonly warnOnce = distinctWarnings('OutboxRelay');
   private producer: Producer | undefined;
 
   constructor(
@@ -77,6 +79,10 @@ export class ConnectionTransport implements RelayTransport {
       { kind: 'send', messages: [message], shardingKey },
       ([changed = message]) => (sending = send(withChecksum(changed))),
     );
+    if (sending === undefined)
+      this.warnOnce(
+        `a send interceptor returned without calling next, so an outbox message for ${message.topic} was dropped. To keep such messages, throw an error`,
+      );
     // An interceptor may have caught the error of the send, or returned without waiting for it.
     await sending;
     this.progress.sent += 1;

@@ -1,4 +1,6 @@
+import { jest } from '@jest/globals';
 import type { AdminClient, ClientInstance, ProcedureOptions } from '../../src/client/index.js';
+import { type AppendOutcome, MessageStore } from '../../src/store/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Cluster } from './cluster.js';
 
@@ -14,7 +16,10 @@ beforeEach(async () => {
   client = await cluster.client();
   admin = client.admin();
 });
-afterEach(() => cluster.stop());
+afterEach(() => {
+  jest.restoreAllMocks();
+  return cluster.stop();
+});
 
 const create = (topic: string, target: typeof A | 'all', more = {}) =>
   admin.topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1, ...more }, target);
@@ -141,6 +146,28 @@ describe('removeBroker', () => {
     expect(letters.map(({ message, state }) => [String(message.body), message.properties.get('tenant'), state])).toEqual(
       bodies.map((body) => [body, 'acme', 'pending']),
     );
+  });
+
+  it('keeps a dead letter pending until the target confirms the copy of an earlier run', async () => {
+    await create('%DLQ%billing', B);
+    await send('%DLQ%billing', B, ['unpaid']);
+    let kind = 'ok';
+    const stores: MessageStore[] = [];
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its store
+    const { appendThen } = MessageStore.prototype;
+    jest.spyOn(MessageStore.prototype, 'appendThen').mockImplementation(function (this: MessageStore, draft, done) {
+      stores.push(this);
+      // The first write is the copy at the target.
+      appendThen.call(this, draft, (outcome) => done(this === stores[0] ? ({ ...outcome, kind } as AppendOutcome) : outcome));
+    });
+    const copies = () => admin.offsets.max({ topic: '%DLQ%billing', ...A, queueId: 0 });
+    for (kind of ['flush-slave-timeout', 'flush-slave-timeout', 'flush-disk-timeout']) {
+      await expect(admin.procedures.removeBroker('broker-b', quick)).rejects.toThrow('SEND_MESSAGE');
+      await eventually(async () => (await copies()) > 0);
+    }
+    kind = 'ok';
+    expect(await admin.procedures.removeBroker('broker-b', quick)).toMatchObject({ movedDeadLetters: 1, remaining: [] });
+    expect(await copies()).toBe(1);
   });
 
   it('keeps the reason of a dead letter that has used up its attempts', async () => {

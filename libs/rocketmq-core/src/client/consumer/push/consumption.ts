@@ -37,7 +37,7 @@ export interface ConsumptionParts {
   readonly calls: BrokerCalls;
   readonly table: RouteTable;
   readonly routes: RouteFinder;
-  readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp'>;
+  readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp' | 'isUnconfirmed'>;
   readonly progress: (processQueue: DeliveryQueue) => void;
   readonly placeFreed: () => void;
   /** Whether this consumer still has popped or forwarded messages, which need no lock. Undefined for a pulled queue. */

@@ -6,10 +6,12 @@ import {
   printProperties,
   PropertyName,
   RETRY_REASON,
+  retryTopic,
   SendMessage,
 } from '../../../../protocol/index.js';
+import { RECONSUME_TIMES } from '../../../consumer/push/delivery/next-delivery.js';
 import { COMPRESSION_FLAGS, deliveryProperties } from '../../../consumer/push/delivery/redelivery.js';
-import { INNER_PRODUCER_GROUP } from '../../../reserved-names.js';
+import { INNER_PRODUCER_GROUP, progressGroupOf } from '../../../reserved-names.js';
 import type { AdminCallLimits } from '../../admin-call.js';
 import type { BrokerAddress } from '../../cluster-result.js';
 import type { QueueRange } from '../../store-reader.js';
@@ -21,6 +23,7 @@ import { lengthOf, pendingLetters } from './remaining-messages.js';
 const MOVED_LETTER = 'movedLetter';
 /** Letters that are dismissed together. */
 const BATCH_SIZE = 256;
+const HEADER = { producerGroup: INNER_PRODUCER_GROUP, defaultTopic: AUTO_CREATE_TOPIC, defaultTopicQueueNums: 1, queueId: 0 };
 
 /** Copies the pending dead letters of a broker to another one, and dismisses the originals. @returns their number */
 export async function moveDeadLetters(
@@ -39,11 +42,13 @@ export async function moveDeadLetters(
     const advance = options.progress?.(`dead letters of ${group}`, lengthOf(pending));
     for (const batch of pending.flatMap(batchesOf)) {
       const places = [];
+      let isConfirmed = true;
       for await (const letter of store.read(batch, options)) {
-        await copyOnce(tools, letter, { source, target }, options);
+        isConfirmed = await copyOnce(tools, letter, { source, target }, options);
         places.push({ ...batch.queue, queueOffset: letter.queueOffset });
         advance?.();
       }
+      if (!isConfirmed) await confirmLog(tools, group, target, options);
       count += await tools.letters.dismiss(group, { places });
     }
   }
@@ -57,27 +62,35 @@ function batchesOf(range: QueueRange): QueueRange[] {
   return batches;
 }
 
-/** The index of the target shows whether an interrupted run has made the copy. */
+/**
+ * The copies of an earlier run may have had a timeout status. A log is flushed and replicated in order, so any later write confirms them.
+ * This one is a state record without marks, which changes nothing.
+ */
+async function confirmLog({ call }: BrokerTools, group: string, target: BrokerAddress, limits: AdminCallLimits): Promise<void> {
+  const message = { topic: retryTopic(progressGroupOf(group)), sysFlag: 0, flag: 0, bornTimestamp: call.clock.now(), properties: '' };
+  const header = { ...HEADER, ...message, reconsumeTimes: 0, maxReconsumeTimes: RECONSUME_TIMES };
+  const body = Buffer.from(JSON.stringify({ queueId: 0, isSnapshot: false, marks: [] }));
+  await call.broker(target.address, SendMessage, header, { ...limits, body });
+}
+
+/** The index of the target shows whether an interrupted run has made the copy. @returns whether this run has made it */
 async function copyOnce(
   { call, store }: BrokerTools,
   letter: MessageExt,
   { source, target }: Record<'source' | 'target', BrokerAddress>,
   limits: AdminCallLimits,
-): Promise<void> {
+): Promise<boolean> {
   const { topic, flag, bornTimestamp, reconsumeTimes, body } = letter;
   const origin = [source.brokerName, letter.queueId, letter.queueOffset, letter.storeTimestamp].join(':');
   const id = letter.properties.get(PropertyName.UNIQ_KEY);
   const copies = id === undefined ? [] : await store.withId(target.address, topic, id, limits);
-  if (copies.some((copy) => copy.properties.get(MOVED_LETTER) === origin)) return;
+  if (copies.some((copy) => copy.properties.get(MOVED_LETTER) === origin)) return false;
   const properties = new Map(letter.properties).set(MOVED_LETTER, origin);
   // The reason of the last retry is the only one that a letter has when it has used up its attempts.
   for (const name of deliveryProperties) if (name !== RETRY_REASON) properties.delete(name);
   const header = {
-    producerGroup: INNER_PRODUCER_GROUP,
+    ...HEADER,
     topic,
-    defaultTopic: AUTO_CREATE_TOPIC,
-    defaultTopicQueueNums: 1,
-    queueId: 0,
     sysFlag: letter.sysFlag & COMPRESSION_FLAGS,
     flag,
     bornTimestamp,
@@ -85,4 +98,5 @@ async function copyOnce(
     properties: printProperties(properties),
   };
   await call.broker(target.address, SendMessage, header, { ...limits, body });
+  return true;
 }

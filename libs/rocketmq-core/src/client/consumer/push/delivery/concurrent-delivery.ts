@@ -14,7 +14,7 @@ import type { Redelivery } from './redelivery.js';
 import type { Failure, Verdict, Verdicts } from './verdicts.js';
 
 export interface ConcurrentDeliveryParts extends DeliveryParts {
-  readonly redelivery: Pick<Redelivery, 'handBack'>;
+  readonly redelivery: Pick<Redelivery, 'handBack'> & Partial<Pick<Redelivery, 'isUnconfirmed'>>;
 }
 
 /** Time until a message that no broker took back is delivered in this process again, ms. As Java: submitConsumeRequestLater. */
@@ -212,7 +212,10 @@ export class ConcurrentDelivery implements Delivery {
 
   private retryLater(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void {
     if (messages.length === 0 || this.runs.stopped) return;
-    for (const cached of messages) cached.localFailures += 1;
+    for (const cached of messages) {
+      const { message, localFailures } = cached;
+      if (this.parts.redelivery.isUnconfirmed?.({ message, localFailures, queue: processQueue.queue }) !== true) cached.localFailures += 1;
+    }
     const timer = this.parts.clock.after(LOCAL_RETRY_MS, () => {
       this.retries.delete(timer);
       this.submit(processQueue, messages);

@@ -133,6 +133,11 @@ export class Redelivery {
     }
   }
 
+  /** Whether the broker of a message stores copies without confirming them. A call that is repeated for this reason uses no attempt. */
+  isUnconfirmed(failed: FailedMessage): boolean {
+    return this.parts.statuses?.isTimingOut(failed.queue.brokerName, this.addressOf(failed)) === true;
+  }
+
   /** The limit of the group as it was read last. Does not wait: a value that is out of date is read again from the broker of one of the queues. */
   recentGroupLimit(queues: readonly MessageQueue[]): number | undefined {
     const { table, groupLimits } = this.parts;
@@ -207,8 +212,7 @@ export class Redelivery {
 
   private async trySendBack(failed: FailedMessage, destination: Destination): Promise<boolean> {
     // Apache acknowledges this request without waiting for its disk or its replicas, and our broker would store one more duplicate.
-    if (failed.avoidsResend !== true && this.parts.statuses?.isTimingOut(failed.queue.brokerName, this.addressOf(failed)) === true)
-      return false;
+    if (failed.avoidsResend !== true && this.isUnconfirmed(failed)) return false;
     try {
       await this.sendBack(failed, destination);
       return true;

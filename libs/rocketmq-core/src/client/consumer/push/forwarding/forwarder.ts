@@ -11,7 +11,7 @@ import { type GroupView, routeOf } from '../../members/message-route.js';
 import { LISTENER_WAIT_MS } from '../delivery/delivery.js';
 import { RECONSUME_TIMES } from '../delivery/next-delivery.js';
 import type { CachedMessage, ProcessQueue } from '../delivery/process-queue.js';
-import type { Redelivery } from '../delivery/redelivery.js';
+import type { FailedMessage, Redelivery } from '../delivery/redelivery.js';
 import type { ForwardResponse, Takers } from './takers.js';
 
 export interface ForwarderParts {
@@ -23,7 +23,7 @@ export interface ForwarderParts {
   /** Passes messages to the listeners of this member. */
   readonly submit: (messages: readonly CachedMessage[]) => void;
   readonly progress: () => void;
-  readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp'>;
+  readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp'> & Partial<Pick<Redelivery, 'isUnconfirmed'>>;
   readonly attempts: Attempts;
   readonly clock: Clock;
 }
@@ -217,10 +217,14 @@ export class Forwarder {
     if (failuresOf(cached) >= maxReconsumeTimes) return this.giveUp(cached, reason);
     const failed = { message, localFailures, queue: this.processQueue.queue, reason, maxReconsumeTimes, avoidsResend: true };
     if (order === 'none' && (await redelivery.handBack({ ...failed, kind: 'retry', delayMs }))) return 'done';
-    cached.localFailures += 1;
+    if (this.countsLocally(failed)) cached.localFailures += 1;
     if (kind === 'failed') return WHEN_FAILED_MS;
     attempts.failed(waitsForMember(message.topic, reason, 'certain'));
     return delayMs ?? WHEN_FAILED_MS;
+  }
+
+  private countsLocally(failed: FailedMessage): boolean {
+    return this.parts.order !== 'none' || this.parts.redelivery.isUnconfirmed?.(failed) !== true;
   }
 
   private blocked(forwarding: Forwarding, reason: string): number {
