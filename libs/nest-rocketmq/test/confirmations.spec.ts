@@ -295,6 +295,13 @@ describe('custom code in a relay', () => {
     expect(writes).toBe(RESULTS.indexOf(result) < 2 ? 1 : 2);
   });
 
+  it('keeps the row if sendBatch reports a failure after its own attempts', async () => {
+    let writes = 0;
+    resultOf = ({ topic }) => (topic === name && (writes += 1) <= 6 ? UNEXPECTED : 'ok');
+    await relay({ customSend: 'sendBatch' });
+    expect(writes).toBe(7);
+  });
+
   it('warns once about an interceptor that drops messages', async () => {
     const warn = jest.spyOn(Logger.prototype, 'warn').mockImplementation(() => undefined);
     await relay({ rows: 2, through: connect([() => Promise.resolve()]) });
