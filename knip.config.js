@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 // The root repeats the dependencies of its packages for installs from git. scripts/checks/manifests.mjs compares them.
 const repeated = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).dependencies).filter(
-  (name) => !/rocketmq|prom-client|selfsigned|^(yaml|zod)$/.test(name),
+  (name) => !/nest-rocketmq|rocketmq-(core|grpc)|prom-client|selfsigned|^(yaml|zod)$/.test(name),
 );
 // The documentation site installs these for itself.
 const siteTools = Object.keys(JSON.parse(readFileSync('tools/site/package.json', 'utf8')).dependencies);
@@ -46,8 +46,6 @@ export default {
         'test/**/*.mjs',
       ],
       project: ['src/**/*.ts', 'testing/**/*.ts', 'test/**/*.ts'],
-      // zstd-binding.cts hides its use of this package from bundlers.
-      ignoreDependencies: ['@cloudpss/zstd'],
     },
     'libs/nest-rocketmq': {
       entry: [

@@ -6,7 +6,7 @@ import { parseAst } from 'rolldown/parseAst';
 const MEMBER = /^(TS(Property|Method)Signature|(TSAbstract)?(Property|Method)Definition)$/;
 
 /** @returns the marked members of a declaration file, each with its name as `Owner.member` and with a range that includes its comment */
-export function internalMembersOf(text) {
+function internalMembersOf(text) {
   const members = [];
   const visit = (node, owner) => {
     if (MEMBER.test(node.type) && node.accessibility !== 'private') {

@@ -86,7 +86,7 @@ beforeAll(async () => {
     intercept: (route) => {
       const handler: typeof route.handler = async (request) => {
         const reply = await route.handler(request);
-        return reply?.code === undefined ? { code: 0 } : reply;
+        return (reply as { code?: number } | undefined)?.code === undefined ? { code: 0 } : reply;
       };
       return route.lane === 'send' ? { ...route, handler } : route;
     },
@@ -171,7 +171,7 @@ async function abandonLease(): Promise<void> {
   const grpc = bed.client();
   await until(async () => {
     const messages = await grpc.poll(name, name);
-    for (const { systemProperties } of messages) await grpc.change(name, name, systemProperties.receiptHandle ?? '', 0.1);
+    for (const { systemProperties } of messages) await grpc.change(name, name, systemProperties.receiptHandle, 0.1);
     return messages.length === 0 && (await bed.admin.groups.lag(name)) === 0;
   });
 }
@@ -218,7 +218,7 @@ async function expireLease(): Promise<void> {
   await until(async () => {
     // After an unconfirmed copy, the original is delivered again as a first attempt.
     for (const { systemProperties } of await grpc.poll(name, name))
-      if (systemProperties.deliveryAttempt === 1) await grpc.change(name, name, systemProperties.receiptHandle ?? '', 0.1);
+      if (systemProperties.deliveryAttempt === 1) await grpc.change(name, name, systemProperties.receiptHandle, 0.1);
     return (await bed.admin.offsets.consumerOffset(name, queue)) === 1;
   });
 }
@@ -353,7 +353,9 @@ describe('a status that lasts', () => {
     const rows = 20;
     const endMs = connection.clock.monotonic() + 3500;
     let unconfirmed = 0;
-    resultOf = () => (connection.clock.monotonic() < endMs && (unconfirmed += 1) > 0 ? 'flush-slave-timeout' : 'ok');
+    // The broker still writes the transaction records of earlier tests, which must not be counted.
+    resultOf = ({ topic }) =>
+      topic === name && connection.clock.monotonic() < endMs && (unconfirmed += 1) > 0 ? 'flush-slave-timeout' : 'ok';
     await relay({ rows, isCustomStore: true });
     expect(unconfirmed).toBeGreaterThan(rows);
     expect(unconfirmed).toBeLessThanOrEqual(rows + 3);

@@ -43,12 +43,6 @@ export async function whileRunning([command, ...args], options, use) {
 /** On a busy machine Nest 10 warns that hashing a module took long. */
 export const withoutSlowStart = (log) => log.replaceAll(/^.*\[ModuleTokenFactory\].*\n/gm, '');
 
-/** Packs a workspace into a folder. @returns the tarball */
-export async function pack(workspace, folder) {
-  const [tarball] = JSON.parse(await run('npm', ['pack', '--json', '--pack-destination', folder, resolve(workspace)]));
-  return join(folder, tarball.filename);
-}
-
 const nestPackages = ['common', 'core', 'microservices', 'platform-express'].map((name) => `@nestjs/${name}`);
 
 /** The packages of Nest. @param range default: the releases in package.json */

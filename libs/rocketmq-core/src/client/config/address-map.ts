@@ -1,4 +1,3 @@
-import { isIPv6 } from 'node:net';
 import { isPromise } from 'node:util/types';
 import { messageOf, OperationFailed } from '../../base/index.js';
 import { InvalidInput } from '../errors.js';
@@ -47,6 +46,6 @@ function normalized(address: string): string | undefined {
   const [, host = '', digits] = /^\[?(.+?)\]?:(\d{1,5})$/.exec(address) ?? [];
   const port = Number(digits);
   if (port < 1 || port > 65_535) return undefined;
-  if (isIPv6(host)) return `[${host}]:${port}`;
+  if (URL.canParse(`tcp://[${host.replace(/%[\w.-]+$/, '')}]`)) return `[${host}]:${port}`;
   return /^[\w.-]+$/.test(host) ? `${host.toLowerCase()}:${port}` : undefined;
 }
