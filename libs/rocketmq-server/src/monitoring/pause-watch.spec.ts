@@ -1,5 +1,5 @@
 import { FakeClock } from 'rocketmq-core/testing';
-import { PauseWatch } from '../src/monitoring/pause-watch.js';
+import { PauseWatch } from './pause-watch.js';
 
 it.each([
   [800, [], [0, 0]],
