@@ -28,6 +28,8 @@ const SILENCE_MS = ASSURANCE_LIFE_MS + 5000;
 const DEPARTURE_MS = 3000;
 /** A renewal every 20 s, this time, and the 30 s for which a holder trusts its lock must fit into the 60 s that the last copy lives. */
 const ISOLATION_MS = 8000;
+/** A controller that is cut off together with this master responds until its quorum check fails, which takes up to two election timeouts. */
+const STALE_VIEW_MS = 2100;
 /** An assurance is a copy without queues. Apache's slaves answer it and do nothing. */
 const NO_OWNER = { group: 'TOOLS_CONSUMER', clientId: '' };
 
@@ -103,7 +105,7 @@ export class LockCopy implements LockCopies {
 
   /** The controllers have just named this broker as the master. */
   confirmed(): void {
-    this.confirmedMs = this.parts.clock.monotonic();
+    this.confirmedMs = this.parts.clock.monotonic() - STALE_VIEW_MS;
   }
 
   /** Idempotent while the slave stays connected. */
