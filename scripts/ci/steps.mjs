@@ -84,7 +84,6 @@ const stackStep = (stack) => ({
   command: `TEST_BREADTH=release ${variablesOf(stack)} ${onNode(stack.node, npm(`test:services -- --testPathPatterns ${pathsOf(stack)}`))}`,
   inputs: databaseTests,
 });
-const stackSteps = (stacks) => Object.fromEntries(Object.entries(stacks).map(([name, stack]) => [name, stackStep(stack)]));
 
 /**
  * In the order in which they start. Steps with `isBackground` need only processor time and have no deadline inside, so they run
@@ -93,8 +92,7 @@ const stackSteps = (stacks) => Object.fromEntries(Object.entries(stacks).map(([n
 export const ciSteps = {
   start: { command: 'node scripts/checks/start.mjs', inputs: inputs.start },
   fetch: {
-    command:
-      'node tools/apache/fetch.mjs && node tools/published-clients.mjs && node tools/install-server.mjs mysql && node tools/install-locked.mjs oldest-libraries',
+    command: 'node tools/apache/fetch.mjs && node tools/published-clients.mjs',
     inputs: ['tools'],
     isBackground: true,
   },
@@ -114,7 +112,10 @@ export const ciSteps = {
   cluster: { command: built('node scripts/checks/cluster.mjs failover'), inputs: inputs.cluster },
   systems: { command: built('node scripts/checks/systems.mjs windows node24'), inputs: inputs.systems },
   services: { command: npm('test:services'), inputs: databaseTests },
-  ...stackSteps(ciStacks),
+  mysql: {
+    command: `node tools/install-server.mjs mysql && node tools/install-locked.mjs oldest-libraries && ${stackStep(ciStacks.mysql).command}`,
+    inputs: databaseTests,
+  },
   root: { command: npm('test:root'), inputs: coreTests('root') },
   // Not a part of `root`: its mount namespaces would keep the disks of those tests mounted through their power cuts.
   deploy: { command: built(npm('test:deploy')), inputs: inputs.deploy },
@@ -137,7 +138,7 @@ export const releaseSteps = {
   install: { command: built('node scripts/ci/install-release.mjs'), inputs: [], isPrerequisite: true },
   node: { command: atSize('quick', onNode(NEWEST_NODE, 'npm test')), inputs: inputs.specs },
   disks: { command: storeOn('macos'), inputs: inputs.disks, isBackground: true },
-  ...stackSteps(releaseStacks),
+  ...Object.fromEntries(Object.entries(releaseStacks).map(([name, stack]) => [name, stackStep(stack)])),
   services: {
     command: npm(`test:services -- ${RELEASE_SPECS} --testPathIgnorePatterns ${Object.values(releaseStacks).map(pathsOf).join(' ')}`),
     inputs: databaseTests,
