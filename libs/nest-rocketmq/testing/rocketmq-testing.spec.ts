@@ -166,3 +166,15 @@ describe('RocketMQTestingModule', () => {
     await testing.stop();
   });
 });
+
+it.each([
+  ['names the remedy if only the class', RocketMQTestingModule, [expect.stringContaining('RocketMQTestingModule.override()')]],
+  ['logs no error if the override', RocketMQTestingModule.override(), []],
+])('%s of the testing module is imported', async (_, imported, expected) => {
+  @Module({ imports: [imported] })
+  class App {}
+  const errors: unknown[] = [];
+  const logger = { log: () => undefined, warn: () => undefined, error: (text: unknown) => void errors.push(text) };
+  await (await NestFactory.createApplicationContext(App, { logger, abortOnError: false })).close();
+  expect(errors).toEqual(expected);
+});
