@@ -76,7 +76,7 @@ export class ShopEvents {
   async mix(seed: string, count: number): Promise<void> {
     let draws = 0;
     const pick = <T>(list: readonly T[]) =>
-      list[createHash('sha256').update(`${seed} ${draws++}`).digest().readUInt32BE() % list.length] as T;
+      list.at(createHash('sha256').update(`${seed} ${draws++}`).digest().readUInt32BE() % list.length) as T;
     const events: ((id: string) => Promise<unknown>)[] = [
       (id) => this.pay(id, pick(CARRIERS)),
       (id) => this.pay(id, 'refused').then(() => this.wait(6000)),
