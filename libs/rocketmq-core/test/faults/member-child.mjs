@@ -15,6 +15,17 @@ if (isBold) {
 
 // All processes of a host share this clock.
 const now = () => process.hrtime.bigint() / 1000n;
+
+// A process can be frozen between checking its lock and entering the listener, which no client can prevent. A call therefore begins at
+// its check. Each check counts for one call, and only if that call follows synchronously.
+const checkedAt = new Map();
+const { isLocked } = LockLoop.prototype;
+LockLoop.prototype.isLocked = function (queue) {
+  checkedAt.set(queue.queueId, now());
+  queueMicrotask(() => checkedAt.clear());
+  return isLocked.call(this, queue);
+};
+
 const client = new ClientInstance({ namesrvAddr, heartbeatBrokerIntervalMs: 1000, pollNameServerIntervalMs: 1000 });
 await client.start();
 const consumer = client.pushConsumer({
@@ -22,7 +33,8 @@ const consumer = client.pushConsumer({
   subscriptions: new Map([[topic, '*']]),
   consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
   onMessage: async ({ queue, queueOffset, keys, body }) => {
-    tell(`began ${queue.queueId} ${queueOffset} ${keys[0]} ${body.toString('base64')} ${now()}`);
+    tell(`began ${queue.queueId} ${queueOffset} ${keys[0]} ${body.toString('base64')} ${checkedAt.get(queue.queueId) ?? now()}`);
+    checkedAt.clear();
     await new Promise((resolve) => setTimeout(resolve, holdMs));
     tell(`ended ${queue.queueId} ${queueOffset} ${now()}`);
   },

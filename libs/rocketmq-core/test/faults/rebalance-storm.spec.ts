@@ -81,11 +81,11 @@ describe(`a storm of rebalances, seed ${seed}`, () => {
       run = await StormRun.start({ compiled: folder.compiled, random: new SeededRandom(seed), orderly: true, isBold });
       const isShared = await run.handOver(waitMaxMs);
       const { overlaps, backward } = run.order.findings();
-      return { isShared, isOrdered: overlaps.length === 0 && backward.length === 0, missing: run.history.missing };
+      return { isShared, outOfOrder: [...overlaps, ...backward], missing: run.history.missing };
     };
 
     it('gives its queues to another, and it goes on with none of them', async () => {
-      expect(await handOver(Infinity)).toEqual({ isShared: true, isOrdered: true, missing: 0 });
+      expect(await handOver(Infinity)).toEqual({ isShared: true, outOfOrder: [], missing: 0 });
     });
 
     itInLongSet('finds a broker whose locks never expire', async () => {
@@ -94,7 +94,7 @@ describe(`a storm of rebalances, seed ${seed}`, () => {
     });
 
     itInLongSet('finds a member that trusts locks that have expired', async () => {
-      expect(await handOver(Infinity, true)).toMatchObject({ isShared: true, isOrdered: false });
+      expect(await handOver(Infinity, true)).toMatchObject({ isShared: true, outOfOrder: expect.arrayContaining([expect.any(String)]) });
     });
   });
 });
