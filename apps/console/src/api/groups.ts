@@ -10,7 +10,7 @@ export interface GroupRow {
   readonly isStanding?: true;
   /** The topics in which the group has offsets, without its retry topics. */
   readonly topics: readonly string[];
-  /** The number of connected consumers. Among many groups, only those with the greatest lag have it. */
+  /** The number of connected consumers. It is missing while it is not known. */
   readonly members?: number;
 }
 

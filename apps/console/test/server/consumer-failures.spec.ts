@@ -58,7 +58,7 @@ describe('a failure that no broker knows of', () => {
     expect(await failuresOf('audit')).toEqual([]);
   });
 
-  it('is reported although 100 abandoned groups have a greater lag', async () => {
+  it('is reported although 100 abandoned groups have a greater lag, also while a broker is unreachable', async () => {
     const { topics, groups, offsets } = client.admin();
     await topics.createOrUpdate({ topic: 'busy', readQueueNums: 1, writeQueueNums: 1 });
     const producer = client.producer({ group: 'busy' });
@@ -75,5 +75,11 @@ describe('a failure that no broker knows of', () => {
     const listed = (await (await fixture.open()).call('GET groups')).groups;
     expect(listed[99]).toMatchObject({ lag: 2, members: 0 });
     expect(listed.find(({ group }) => group === 'vault')).toMatchObject({ members: 1 });
+
+    await fixture.registerBrokenBroker('broken', 'elsewhere');
+    expect(await failuresOf('vault')).toMatchObject([{ inConsumers: { isOrderly: true } }]);
+    const partial = (await (await fixture.open()).call('GET groups')).groups;
+    expect(partial[99]).not.toHaveProperty('members');
+    expect(partial.find(({ group }) => group === 'vault')).toMatchObject({ members: 1 });
   });
 });

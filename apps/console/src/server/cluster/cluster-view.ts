@@ -1,10 +1,11 @@
 import { type AdminClient, ClientInstance, type ClientOptions, type Clock } from 'rocketmq-core/client';
-import type { PartialResult } from '../../api/index.js';
+import type { PartialResult, ReportedProblem } from '../../api/index.js';
 import { ApiError, failureOf } from '../api-error.js';
 import { BrokerMonitor } from './broker-monitor.js';
 import { LagMonitor } from './lag-monitor.js';
 import { ReadCache } from './read-cache.js';
 import { ResendJobs } from './resend-jobs.js';
+import { Survey } from './survey.js';
 
 const REQUESTS_MAX = 128;
 
@@ -17,8 +18,8 @@ export class ClusterView {
   readonly cache: ReadCache;
   readonly brokers: BrokerMonitor;
   readonly lags: LagMonitor;
-  /** The latest member count of each group, and how long a request waits for the survey that renews them. */
-  readonly members = { counts: new Map<string, number | undefined>(), ready: Promise.resolve<unknown>(undefined) };
+  readonly memberCounts: Survey<number | undefined>;
+  readonly reportedProblems: Survey<readonly ReportedProblem[]>;
   readonly resends: ResendJobs;
   private started: Promise<void> | undefined;
   private requests = 0;
@@ -33,6 +34,8 @@ export class ClusterView {
     this.cache = new ReadCache(clock);
     this.brokers = new BrokerMonitor(this.admin.cluster, this.cache, clock);
     this.lags = new LagMonitor(this.admin.catalog, this.cache, clock);
+    this.memberCounts = new Survey('member counts', this.cache, clock);
+    this.reportedProblems = new Survey('all consumers', this.cache, clock);
     this.resends = new ResendJobs(this.client, clock, () => this.cache.clear());
   }
 

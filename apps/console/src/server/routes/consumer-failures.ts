@@ -29,17 +29,17 @@ function lastFailureAmong(members: readonly GroupMember[]): LastFailure | undefi
 /** At Apache's brokers a popped message leaves the lag at once, and shows only in the rate. */
 const isActive = ({ lag, perSecond }: GroupLag) => lag > 0 || perSecond > 0;
 
-async function askConsumers({ admin }: ClusterView, groups: readonly GroupLag[]) {
-  const byGroup = new Map<string, Reported>();
+/** @returns how long the reports stay valid, in milliseconds */
+async function askConsumers({ admin }: ClusterView, groups: readonly GroupLag[], note: (group: string, reported: Reported) => void) {
   let requests = 0;
   const ask = async (row: GroupLag) => {
     const { items } = await admin.members.ofGroup(row.group, LIMITS);
     requests += 1 + items.length;
     const failures = { inConsumers: failuresAmong(items, row), lastFailure: lastFailureAmong(items) };
-    byGroup.set(row.group, { ...failures, problems: reportedBy(row.group, items) });
+    note(row.group, { ...failures, problems: reportedBy(row.group, items) });
   };
   await askEach(groups, ask);
-  return { byGroup, requests };
+  return ttlBySize(requests, TTL_MS_PER_REQUEST);
 }
 
 /** By group. No broker learns of an application's problems, of a failure in an ordered queue, or of the first failure of a popped message. */
@@ -49,17 +49,16 @@ export async function consumerFailures(view: ClusterView): Promise<ReadonlyMap<s
   const counts = groups.length > 2 * ASKED_GROUPS_MAX ? await memberCounts(view) : undefined;
   // The first groups are asked whatever their count, which may be outdated or unknown.
   const surveyed = groups.filter(({ group }, index) => index < 2 * ASKED_GROUPS_MAX || (counts?.get(group) ?? 0) > 0);
-  const read = (key: string, chosen: readonly GroupLag[]) =>
-    view.cache.read(
-      key,
-      () => askConsumers(view, chosen),
-      ({ requests }) => ttlBySize(requests, TTL_MS_PER_REQUEST),
-    );
+  const askActive = async () => {
+    const byGroup = new Map<string, Reported>();
+    const chosen = groups.filter(isActive).slice(0, ASKED_GROUPS_MAX);
+    return { byGroup, ttlMs: await askConsumers(view, chosen, (group, reported) => byGroup.set(group, reported)) };
+  };
   // Idle groups can have problems too. The wider survey is repeated less often, so that it does not delay the news about active groups.
   const [wide, active] = await Promise.all([
-    read('all consumers', surveyed),
-    read('active consumers', groups.filter(isActive).slice(0, ASKED_GROUPS_MAX)),
+    view.reportedProblems.read((note) => askConsumers(view, surveyed, (group, { problems }) => note(group, problems))),
+    view.cache.read('active consumers', askActive, ({ ttlMs }) => ttlMs),
   ]);
-  const problemsOnly = [...wide.byGroup].map(([group, { problems }]) => [group, { problems }] as const);
+  const problemsOnly = [...wide].map(([group, problems]) => [group, { problems }] as const);
   return new Map<string, Reported>([...problemsOnly, ...active.byGroup]);
 }

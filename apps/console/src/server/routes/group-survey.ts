@@ -1,12 +1,9 @@
-import { sleep } from 'rocketmq-core/client';
-import { problemsOf } from '../api-error.js';
+import { failureOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { TTL_MS_PER_GROUP } from '../cluster/lag-monitor.js';
 import { ttlBySize } from '../cluster/read-cache.js';
 
 const GROUPS_AT_ONCE = 50;
-/** After this time, a survey continues in the background, and pages show the counts that are known so far. */
-const SURVEY_WAIT_MS = 3000;
 
 /** Reads all groups, because a broker creates a group when it is asked for the settings of an unknown one. */
 export const groupConfigs = ({ admin, cache }: ClusterView) =>
@@ -25,41 +22,40 @@ export async function askEach<T>(groups: readonly T[], ask: (group: T) => Promis
   await Promise.all(Array.from({ length: GROUPS_AT_ONCE }, work));
 }
 
-async function countMembers(view: ClusterView): Promise<ReadonlyMap<string, number | undefined>> {
-  const [configs, lags] = await Promise.all([groupConfigs(view), view.lags.current()]);
-  const lagOf = new Map(lags.items.map(({ group, lag }) => [group, lag]));
-  const groups = configs.items.filter(({ isSystem }) => !isSystem).sort((a, b) => (lagOf.get(b.group) ?? 0) - (lagOf.get(a.group) ?? 0));
-  const counts = new Map<string, number | undefined>();
-  let hasFailed = false;
-  await askEach(groups, async ({ group }) => {
-    // A broker that does not respond would make each further group wait for a timeout.
-    if (hasFailed) return;
-    const { items, failures } = await view.admin.members.ofGroup(group, { reports: false });
-    hasFailed ||= problemsOf({ failures }).some(({ code }) => code !== 'no-permission');
-    counts.set(group, items.length === 0 && failures.length > 0 ? undefined : items.length);
-    view.members.counts.set(group, counts.get(group));
-  });
-  view.members.counts = counts;
-  return counts;
+/** @returns a function whose result is undefined if a group's only members may be connected to a broker that has not responded */
+function memberCounter({ admin }: ClusterView, brokers: readonly { readonly address: string }[]) {
+  // A broker that does not respond would make each further group wait for a timeout.
+  const failed = new Set<string>();
+  const clientIdsAt = async (address: string, group: string) => {
+    if (failed.has(address)) return undefined;
+    try {
+      return (await admin.groups.connections(group, address))?.connectionSet.map(({ clientId }) => clientId) ?? [];
+    } catch (error) {
+      if (failureOf(error).code !== 'no-permission') failed.add(address);
+      return undefined;
+    }
+  };
+  return async (group: string): Promise<number | undefined> => {
+    const lists = await Promise.all(brokers.map(({ address }) => clientIdsAt(address, group)));
+    const { size } = new Set(lists.flatMap((clientIds) => clientIds ?? []));
+    return size === 0 && lists.includes(undefined) ? undefined : size;
+  };
 }
 
 /** By group, as far as they are known. Counting takes a request for each group and broker. */
-export async function memberCounts(view: ClusterView): Promise<ReadonlyMap<string, number | undefined>> {
-  const { cache, clock, members } = view;
-  const survey = () => {
-    const counted = countMembers(view);
-    const ended = new AbortController();
-    members.ready = Promise.race([counted, sleep(clock, SURVEY_WAIT_MS, ended.signal)]).finally(() => ended.abort());
-    return counted;
-  };
-  // The cache handles a rejection, and the next request then begins another survey.
-  void cache.read('member counts', survey, ({ size }) => ttlBySize(size, 2 * TTL_MS_PER_GROUP));
-  await members.ready;
-  return members.counts;
+export function memberCounts(view: ClusterView): Promise<ReadonlyMap<string, number | undefined>> {
+  return view.memberCounts.read(async (note) => {
+    const [configs, lags, brokers] = await Promise.all([groupConfigs(view), view.lags.current(), view.brokers.onePerSet()]);
+    const lagOf = new Map(lags.items.map(({ group, lag }) => [group, lag]));
+    const groups = configs.items.filter(({ isSystem }) => !isSystem).sort((a, b) => (lagOf.get(b.group) ?? 0) - (lagOf.get(a.group) ?? 0));
+    const count = memberCounter(view, brokers);
+    await askEach(groups, async ({ group }) => note(group, await count(group)));
+    return ttlBySize(groups.length, 2 * TTL_MS_PER_GROUP);
+  });
 }
 
 /**
- * Puts the groups that may have members before those that have none, and keeps their order otherwise.
+ * Puts the groups with members first, those with an unknown count next, and those without members last. Keeps their order otherwise.
  * @param room how many groups the caller can use. If all of them fit, no members are counted
  */
 export async function liveFirst<T extends { readonly group: string }>(
@@ -69,6 +65,10 @@ export async function liveFirst<T extends { readonly group: string }>(
 ): Promise<readonly T[]> {
   if (rows.length <= room) return rows;
   const counts = await memberCounts(view);
-  const isOffline = ({ group }: T) => Number(counts.get(group) === 0);
-  return rows.toSorted((a, b) => isOffline(a) - isOffline(b));
+  const rankOf = ({ group }: T) => {
+    const count = counts.get(group);
+    if (count === undefined) return 1;
+    return count > 0 ? 0 : 2;
+  };
+  return rows.toSorted((a, b) => rankOf(a) - rankOf(b));
 }

@@ -64,6 +64,7 @@ function GreatestLags() {
   const table = useGroupsTable(query.data?.groups.filter((group) => !group.system) ?? []);
   // The lag of an abandoned group grows for as long as its topic is used, so such groups must not take all the rows.
   const live = table.rows.filter(({ members, lag }) => members !== 0 && lag > 0);
+  live.sort((a, b) => Number(a.members === undefined) - Number(b.members === undefined));
   const listed = new Set([...table.rows.slice(0, listedGroups), ...live.slice(0, listedGroups)]);
   return (
     <Panel title={t.overview.greatestLag} actions={<a href={href('groups')}>{t.overview.allGroups}</a>}>
