@@ -27,6 +27,14 @@ function idOf(message: MessageExt): string {
 
 const rollsOf = ({ properties }: MessageExt): number => Number(properties.get(PropertyName.TIMER_ROLL_TIMES) ?? 0);
 
+/** Whether the index shows that the message has entered the timer again. @throws OperationFailed `io` */
+export async function hasRolled(message: MessageExt, store: Pick<MessageStore, 'queryByKey'>): Promise<boolean> {
+  const uniqueKey = message.properties.get(PropertyName.UNIQ_KEY);
+  const records = uniqueKey === undefined ? [] : await indexedRecords(uniqueKey, store);
+  const later = records.filter(({ physicalOffset }) => physicalOffset > message.physicalOffset);
+  return later.some((record) => rollsOf(record) > rollsOf(message) && idOf(record) === idOf(message));
+}
+
 /**
  * Messages that a slave would have rolled by now. The master may have filed them with another `timerRollWindowSlot` or `timerPrecisionMs`, so
  * the slave gives one up only when the log has its copy.

@@ -221,6 +221,23 @@ describe('the timer', () => {
     expect(await bed.delivered()).toEqual(bodies.filter((body) => body !== '600'));
   });
 
+  it('continues in the middle of a tick of rolls after a crash, and delivers each message once', async () => {
+    await bed.close();
+    bed = await new TimerBed(undefined, { rollWindowSlots: 6 }).open();
+    const passSeconds = async (seconds: number) => {
+      for (let i = 0; i < 2 * seconds; i += 1) await bed.clock.advance(490).then(() => bed.pass(10));
+    };
+    const bodies = Array.from({ length: 300 }, (_, i) => String(i));
+    await Promise.all(bodies.map((body) => bed.send(body, { TIMER_DELAY_SEC: '12' })));
+    await bed.send('not 7', { TIMER_DELAY_SEC: '12', TIMER_DEL_UNIQKEY: '7' });
+    bed.refuse = ({ body }) => (Number(String(body)) < 256 ? undefined : { kind: 'not-writable', reason: 'full' });
+    await passSeconds(10);
+    expect(await bed.messages(TIMER_TOPIC)).toHaveLength(301 + 256);
+    bed = await bed.killed();
+    for (let i = 0; i < 100 && bed.loop.progress.readTimeMs <= NOW + 12_000; i += 1) await passSeconds(1);
+    expect(await bed.delivered()).toEqual(bodies.filter((body) => body !== '7'));
+  });
+
   it('continues in the middle of a tick after a clean stop, delivers each message once, and recalled ones never', async () => {
     const bodies = Array.from({ length: 1500 }, (_, i) => String(i));
     const time = String(NOW + 3000);
