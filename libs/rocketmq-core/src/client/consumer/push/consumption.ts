@@ -106,14 +106,16 @@ function broadcasting(parts: ConsumptionParts): Consumption {
   const { settings, localOffsets } = parts;
   const drop = (failed: Pick<FailedMessage, 'message' | 'queue'>) => Promise.resolve(dropped(parts, failed));
   return {
-    delivery: settings.orderly ? orderlyDelivery(parts, () => true, drop) : concurrentDelivery(parts, { handBack: drop }),
+    delivery: settings.orderly
+      ? orderlyDelivery(parts, () => true, drop)
+      : concurrentDelivery(parts, { handBack: drop, isUnconfirmed: () => false }),
     offsets: localOffsets(),
     locked: undefined,
     committable: () => undefined,
   };
 }
 
-function concurrentDelivery(parts: ConsumptionParts, redelivery: Pick<Redelivery, 'handBack'>): ConcurrentDelivery {
+function concurrentDelivery(parts: ConsumptionParts, redelivery: Pick<Redelivery, 'handBack' | 'isUnconfirmed'>): ConcurrentDelivery {
   const { group, consumeTimeoutMs } = parts.settings;
   return new ConcurrentDelivery({ ...parts, group, redelivery, consumeTimeoutMs, shares: sharesOf(parts) });
 }

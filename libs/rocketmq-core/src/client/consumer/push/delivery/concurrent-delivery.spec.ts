@@ -43,6 +43,7 @@ function create(
       return options.answer === undefined ? end.promise : options.answer();
     },
     redelivery: {
+      isUnconfirmed: () => false,
       handBack: (failed) => {
         handedBack.push(failed);
         return options.handBack?.(failed) ?? Promise.resolve(true);

@@ -14,7 +14,7 @@ import type { Redelivery } from './redelivery.js';
 import type { Failure, Verdict, Verdicts } from './verdicts.js';
 
 export interface ConcurrentDeliveryParts extends DeliveryParts {
-  readonly redelivery: Pick<Redelivery, 'handBack'> & Partial<Pick<Redelivery, 'isUnconfirmed'>>;
+  readonly redelivery: Pick<Redelivery, 'handBack' | 'isUnconfirmed'>;
 }
 
 /** Time until a message that no broker took back is delivered in this process again, ms. As Java: submitConsumeRequestLater. */
@@ -214,7 +214,7 @@ export class ConcurrentDelivery implements Delivery {
     if (messages.length === 0 || this.runs.stopped) return;
     for (const cached of messages) {
       const { message, localFailures } = cached;
-      if (this.parts.redelivery.isUnconfirmed?.({ message, localFailures, queue: processQueue.queue }) !== true) cached.localFailures += 1;
+      if (!this.parts.redelivery.isUnconfirmed({ message, localFailures, queue: processQueue.queue })) cached.localFailures += 1;
     }
     const timer = this.parts.clock.after(LOCAL_RETRY_MS, () => {
       this.retries.delete(timer);

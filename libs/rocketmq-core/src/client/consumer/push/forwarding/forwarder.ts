@@ -23,7 +23,7 @@ export interface ForwarderParts {
   /** Passes messages to the listeners of this member. */
   readonly submit: (messages: readonly CachedMessage[]) => void;
   readonly progress: () => void;
-  readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp'> & Partial<Pick<Redelivery, 'isUnconfirmed'>>;
+  readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp' | 'isUnconfirmed'>;
   readonly attempts: Attempts;
   readonly clock: Clock;
 }
@@ -224,7 +224,7 @@ export class Forwarder {
   }
 
   private countsLocally(failed: FailedMessage): boolean {
-    return this.parts.order !== 'none' || this.parts.redelivery.isUnconfirmed?.(failed) !== true;
+    return this.parts.order !== 'none' || !this.parts.redelivery.isUnconfirmed(failed);
   }
 
   private blocked(forwarding: Forwarding, reason: string): number {
