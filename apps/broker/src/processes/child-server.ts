@@ -1,6 +1,5 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { createBroker } from 'rocketmq-core/broker';
-import { messageOf } from 'rocketmq-core/internal';
+import { createBroker, type Metric } from 'rocketmq-core/broker';
+import { forEachInSlices, messageOf, SystemClock } from 'rocketmq-core/internal';
 import { type Logger, type LogLevel, managementAsks, type ProcessDoor } from 'rocketmq-core/service';
 import { BrokerHost, openGateway } from 'rocketmq-server/monitoring';
 import type { BrokerAppSettings } from '../broker-settings.js';
@@ -11,6 +10,12 @@ const STATUS_PERIOD_MS = 500;
 /** Serializing the samples of thousands of groups in one turn would block the broker. */
 const SAMPLES_PER_TURN = 1000;
 const LEVELS: readonly LogLevel[] = ['debug', 'info', 'warn', 'error'];
+
+function* piecesOf(metrics: readonly Metric[]): Iterable<Metric> {
+  for (const metric of metrics)
+    for (let start = 0; start === 0 || start < metric.samples.length; start += SAMPLES_PER_TURN)
+      yield { ...metric, samples: metric.samples.slice(start, start + SAMPLES_PER_TURN) };
+}
 
 /** Runs a broker or a gateway in a child process, as the parent commands. */
 export class ChildServer {
@@ -85,12 +90,8 @@ export class ChildServer {
   }
 
   private async sendMetrics(id: number): Promise<void> {
-    for (const metric of (await this.host?.metrics()) ?? []) {
-      for (let start = 0; start === 0 || start < metric.samples.length; start += SAMPLES_PER_TURN) {
-        this.send({ kind: 'metric', id, metric: { ...metric, samples: metric.samples.slice(start, start + SAMPLES_PER_TURN) } });
-        await nextTurn();
-      }
-    }
+    const pieces = piecesOf((await this.host?.metrics()) ?? []);
+    await forEachInSlices(new SystemClock(), pieces, (metric) => this.send({ kind: 'metric', id, metric }), 1);
   }
 
   private sendStatus(): void {

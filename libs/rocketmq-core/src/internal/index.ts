@@ -4,6 +4,7 @@ export { DLQ_PREFIX, isRetryTopic, RETRY_PREFIX, TRACE_TOPIC } from '../protocol
 export { createSystemNetwork, type Network } from '../remoting/index.js';
 export {
   countdown,
+  forEachInSlices,
   joinInSlices,
   Loop,
   memoryLimit,
