@@ -1,7 +1,8 @@
-import { acrossLanguages, eachAlone, everyPair, onlyOurs, type Scenario } from './frame.js';
+import { acrossLanguages, eachAlone, everyPair, onlyOurs, type Scenario, type ScenarioWorld } from './frame.js';
 import { eventually } from '../../../testing/eventually.js';
 import type { Consuming, Party, Seen } from './party.js';
 import { lagOf } from './lag.js';
+import { answerTimeoutMs } from './short-settings.js';
 import { keysOfSend, untilKeys } from './watched-list.js';
 
 const shardingKeys = ['one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight'];
@@ -33,6 +34,21 @@ function expectOrder(consumers: readonly Consuming[]): void {
   }
 }
 
+/**
+ * Java calls the listener again whenever its send to the retry topic fails (ConsumeMessageOrderlyService.checkReconsumeTimes). The first send can
+ * fail while that topic has no route, or time out while the broker saves the new dead-letter topic on a busy disk.
+ */
+async function createTopicsOfGroup({ topics }: ScenarioWorld['admin'], group: string): Promise<void> {
+  for (const topic of [`%RETRY%${group}`, `%DLQ%${group}`]) {
+    await topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 }, 'all', { timeoutMs: answerTimeoutMs });
+    await eventually(
+      `a route to ${topic}`,
+      () => topics.route(topic),
+      (route) => route !== undefined,
+    );
+  }
+}
+
 export const orderedScenarios: readonly Scenario[] = [
   {
     name: 'waits at a message that fails, queue by queue',
@@ -53,9 +69,10 @@ export const orderedScenarios: readonly Scenario[] = [
   {
     name: 'makes a dead letter of a message that fails too often, and goes on',
     pairs: everyPair,
-    async run({ from, to, topic: create, named, party }) {
+    async run({ from, to, topic: create, named, party, admin }) {
       const topic = await create('poison');
       const group = named('poison-group');
+      if (to.kind === 'java') await createTopicsOfGroup(admin, group);
       await from.send({ topic, prefix: 'poison', count: 3, queueId: 1 });
       const consuming = await to.consume({ group, topic, isOrderly: true, failTimes: 100, suspendMs: 50, maxReconsumeTimes: 1 });
       await untilKeys(consuming, keysOfSend('poison', 3));
