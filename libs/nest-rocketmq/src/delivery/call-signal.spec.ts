@@ -1,3 +1,6 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { FakeClock } from 'rocketmq-core/testing';
 import { HandlerTimeoutError } from '../errors.js';
 import { CallSignal } from './call-signal.js';
@@ -26,5 +29,26 @@ describe.each([
     const { limit, result } = await callFor(101);
     expect(result).toBeInstanceOf(HandlerTimeoutError);
     expect(limit.signal.reason).toBe(result);
+  });
+});
+
+describe('the signal of a call with a time limit', () => {
+  const signalOf = (call: AbortController) => new CallSignal({ call, name: 'Orders.take', timeoutMs: 100, clock: new FakeClock() }).signal;
+
+  it("has the consumer's reason, whether it is read before or after the consumer aborts the call", () => {
+    const call = new AbortController();
+    const early = signalOf(call);
+    call.abort('shutdown');
+    expect([early.reason, signalOf(call).reason]).toEqual(['shutdown', 'shutdown']);
+  });
+
+  it('is freed although the handler has not removed its abort listener', async () => {
+    const signal = new WeakRef(signalOf(new AbortController()));
+    signal.deref()?.addEventListener('abort', () => undefined);
+    // A WeakRef keeps its target until the end of the turn.
+    await nextTurn();
+    setFlagsFromString('--expose-gc');
+    (runInNewContext('gc') as () => void)();
+    expect(signal.deref()).toBeUndefined();
   });
 });

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { Clock } from 'rocketmq-core/client';
 import { HandlerTimeoutError } from '../errors.js';
 import type { EndpointCall } from '../listener/listener-endpoint.js';
@@ -10,6 +11,21 @@ interface CallSignalParts {
 }
 
 type Task = () => Promise<unknown>;
+
+/**
+ * Node keeps a signal of `AbortSignal.any` alive while it has a listener, and handlers often leave theirs behind. This signal is freed with its
+ * sources, which must therefore belong to one delivery.
+ */
+function joinSignals(sources: readonly AbortSignal[]): AbortSignal {
+  const joined = new AbortController();
+  // A batch that is split adds a listener for each of its calls.
+  setMaxListeners(0, ...sources);
+  for (const source of sources) {
+    if (source.aborted) joined.abort(source.reason);
+    else source.addEventListener('abort', () => joined.abort(source.reason));
+  }
+  return joined.signal;
+}
 
 /**
  * The AbortSignal of a call with `handlerTimeoutMs`: it fires at the timeout, and with the signal of the consumer. Signals and errors are costly,
@@ -28,7 +44,7 @@ export class CallSignal {
   }
 
   get signal(): AbortSignal {
-    this.joined ??= AbortSignal.any([this.parts.call.signal, this.timedOut]);
+    this.joined ??= joinSignals([this.parts.call.signal, this.timedOut]);
     return this.joined;
   }
 
