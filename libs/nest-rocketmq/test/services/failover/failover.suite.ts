@@ -50,13 +50,17 @@ const SWITCHES: Record<DatabaseDialect, Partial<Record<Cell[0], [on: string, off
 const until = (what: string, holds: () => boolean | Promise<boolean>) =>
   eventually(what, async () => holds(), Boolean, { timeoutMs: 100_000, pauseMs: 200 });
 
+/** Without TLS, MySQL 8 accepts a password from the other clients only while it has that password cached. `ALTER USER` removes it from the cache. */
+function cachePassword(url: string): Promise<void> {
+  const first = driver('mysql', `${url.replace('root', 'shop:first')}?allowPublicKeyRetrieval=true`);
+  return execute(first, 'SELECT 1').finally(() => first.close());
+}
+
 async function createUser(world: World, url: string): Promise<void> {
   const outboxes = rowsOn(world).flatMap((_, at) => databaseSchema(world.dialect, { outbox: `outbox_${at}` }));
   if (world.dialect === 'mysql') {
     await world.execute(...outboxes, `CREATE USER shop IDENTIFIED BY 'first'`, 'GRANT ALL ON app.* TO shop');
-    // Without TLS, MySQL 8 accepts a password from the other clients only after it has cached that password.
-    const first = driver('mysql', `${url.replace('root', 'shop:first')}?allowPublicKeyRetrieval=true`);
-    return execute(first, 'SELECT 1').finally(() => first.close());
+    return cachePassword(url);
   }
   const [rules] = await select<{ hba_file: string }>(world.library, 'SHOW hba_file');
   await writeFile(rules!.hba_file, 'host all shop 127.0.0.1/32 password\nhost all all 127.0.0.1/32 trust\n');
@@ -227,6 +231,7 @@ export function describeFailover(dialect: DatabaseDialect, start: () => Promise<
         if (on !== undefined) await Promise.all(shops.map((shop) => shop.paused()));
       } finally {
         if (off !== undefined) await world.execute(off);
+        if (dialect === 'mysql' && fault === 'refused') await cachePassword(server.url);
       }
     }),
   );
