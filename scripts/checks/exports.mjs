@@ -38,7 +38,8 @@ const unlisted = unlistedNames({
 });
 
 const errors = new Set();
-const exact = ts.createProgram(programs, { ...config.options, exactOptionalPropertyTypes: true });
+const parsedOnce = { ...ts.createCompilerHost(config.options), getSourceFile: (path) => program.getSourceFile(path) };
+const exact = ts.createProgram(programs, { ...config.options, exactOptionalPropertyTypes: true }, parsedOnce);
 for (const compiled of [program, exact])
   for (const file of programs)
     for (const { messageText, start } of compiled.getSemanticDiagnostics(compiled.getSourceFile(file))) {

@@ -5,6 +5,11 @@ import TestSequencer from '@jest/test-sequencer';
 const isUnit = ({ context, path }) => context.config.displayName?.name === 'unit' && !/[\\/]testing[\\/]/.test(path);
 
 export default class Sequencer extends TestSequencer {
+  /** The projects have the same id, so they would overwrite each other's times. */
+  _getCachePath(context) {
+    return `${super._getCachePath(context)}-${context.config.displayName.name}`;
+  }
+
   /** On a first run the unit specs come last: they are quick, and so the workers end together. */
   sort(tests) {
     const sorted = super.sort(tests);
