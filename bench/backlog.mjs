@@ -66,7 +66,7 @@ try {
     ...table(['Backlog', ...Object.keys(heaps)], rows),
   ].join('\n');
   console.log(report);
-  if (values.save !== undefined) await save(values.save, report);
+  if (values.save !== undefined) save(values.save, report);
 } finally {
   await Promise.all(server.processes.map((one) => one.kill()));
   rmSync(folder, { recursive: true, force: true });

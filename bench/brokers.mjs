@@ -74,5 +74,5 @@ ${options.rounds} rounds of ${whole(options.messages)} in turn. The CPU time and
 ${table(['Median (range)', 'one broker', '`brokerProcesses=2`', 'ratio'], rows).join('\n')}
 `;
 console.log(report);
-if (options.save) await save('Two brokers from one command', report);
+if (options.save) save('Two brokers from one command', report);
 process.exit(0);

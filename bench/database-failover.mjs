@@ -75,7 +75,7 @@ try {
     table(['All connections of the pool are', 'PostgreSQL, s', 'MariaDB, s', 'Goal, s'], rows).join('\n'),
   ].join('\n\n');
   console.log(report);
-  if (values.save !== undefined) await save(values.save, report);
+  if (values.save !== undefined) save(values.save, report);
 } finally {
   await Promise.all([broker.onApplicationShutdown(), ...Object.values(servers).map((server) => server.stop())]);
   rmSync(dataDir, { recursive: true, force: true });

@@ -173,7 +173,7 @@ try {
   for (const name of Object.keys(databases)) results.push(...(await measure(name, broker.nameServer)));
   console.log(`${report(results)}\n`);
   for (const { title, goal, pairs } of results) console.log(`${median(ratiosOf(pairs)) >= goal ? '✓' : '✗'} ${title}: ${goal} or more`);
-  if (values.save !== undefined) await save(values.save, report(results));
+  if (values.save !== undefined) save(values.save, report(results));
 } finally {
   await Promise.all(broker.processes.map((one) => one.kill()));
   rmSync(folder, { recursive: true, force: true });

@@ -181,4 +181,4 @@ for (const name of flags.only.split(',')) for (const fault of flags.faults.split
 const heads = ['Servers', 'Fault', 'Client', 'Runs', 'Median, s', 'p99, s', 'Goal'];
 const report = ['# Time without a master', hardware(), table(heads, rows).join('\n'), ...notes].join('\n\n');
 console.log(report);
-if (flags.save) await save('Time without a master', report);
+if (flags.save) save('Time without a master', report);

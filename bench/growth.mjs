@@ -103,4 +103,4 @@ const cells = rows.map(([title, of]) => [title, ...results.map(of)]);
 const intro = `${hardware()}. ${PARALLEL} requests at a time; medians of ${flags.rounds} rounds.`;
 const report = ['# Growth', '', intro, '', ...table(['', ...counts.map(whole)], cells)].join('\n');
 console.log(report);
-if (flags.save) await save('growth', report);
+if (flags.save) save('growth', report);

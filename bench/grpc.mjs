@@ -164,5 +164,5 @@ ${await underLoad()}
 ${ending}
 `;
 console.log(report);
-if (options.save) await save(setUp.title, report);
+if (options.save) save(setUp.title, report);
 process.exit(0);

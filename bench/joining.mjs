@@ -167,7 +167,7 @@ try {
   ];
   for (const part of values.parts.split(',')) lines.push('', ...(await parts[part]()));
   console.log(lines.join('\n'));
-  if (values.save !== undefined) await save(values.save, lines.join('\n'));
+  if (values.save !== undefined) save(values.save, lines.join('\n'));
 } finally {
   await Promise.all(broker.processes.map((one) => one.kill()));
   rmSync(folder, { recursive: true, force: true });

@@ -82,7 +82,7 @@ try {
     table(['For each message', 'Plain code', '`@Idempotent`', 'Ratio', 'Goal'], rows).join('\n'),
   ].join('\n\n');
   console.log(report);
-  if (values.save !== undefined) await save(values.save, report);
+  if (values.save !== undefined) save(values.save, report);
 } finally {
   await connection.close();
   await Promise.all([broker.onApplicationShutdown(), server.stop()]);

@@ -112,7 +112,7 @@ try {
     const ratio = median(ratiosOf(results, goal));
     console.log(`${ratio >= least && ratio <= most ? '✓' : '✗'} ${titleOf(goal)}: ${least} ${most < Infinity ? `to ${most}` : 'or more'}`);
   }
-  if (values.save !== undefined) await save(values.save, report(results));
+  if (values.save !== undefined) save(values.save, report(results));
 } finally {
   await Promise.all(server.processes.map((one) => one.kill()));
   rmSync(folder, { recursive: true, force: true });

@@ -108,5 +108,5 @@ The backlog has ${whole(BACKLOG)} messages. Property checksums are ${flags['prop
 ${serverTable(titles, rows)}
 `;
 console.log(report);
-if (flags.save !== undefined) await save(flags.save, report);
+if (flags.save !== undefined) save(flags.save, report);
 process.exit(0);

@@ -173,7 +173,7 @@ try {
     ...table(['Measure', ...names.map((name) => dialects[name].title)], figures),
   ].join('\n');
   console.log(report);
-  if (values.save !== undefined) await save(values.save, report);
+  if (values.save !== undefined) save(values.save, report);
 } finally {
   await Promise.all([...first.processes, second].map((one) => one.kill()));
   rmSync(folder, { recursive: true, force: true });

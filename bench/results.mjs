@@ -2,7 +2,7 @@
 // Usage: node bench/results.mjs      makes summary and chart again, for example after a merge
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
+import { formatted } from '../tools/formatted.mjs';
 import { HALVES_APART_MAX, halvesAgree } from './figures.mjs';
 import { chartOf } from './results/chart.mjs';
 import { summaryOf, summaryTable } from './results/summary.mjs';
@@ -36,7 +36,7 @@ function assertRepeatable(summary) {
     );
 }
 
-async function rewrite(folder, newSections) {
+function rewrite(folder, newSections) {
   const path = join(folder, 'results.md');
   const [intro, ...saved] = readFileSync(path, 'utf8').split(/^## /m);
   const sections = new Map([...saved.map((text) => /(.*)([^]*)/.exec(text).slice(1)), ...newSections]);
@@ -46,15 +46,15 @@ async function rewrite(folder, newSections) {
     intro.replace(SUMMARY, `\n\n${summaryTable(summary)}\n\n`),
     ...[...sections].map(([heading, text]) => `## ${heading}\n${text}`),
   ];
-  writeFileSync(path, await format(parts.join('\n\n'), { ...(await resolveConfig(path)), parser: 'markdown' }));
+  writeFileSync(path, formatted('bench/results.md', parts.join('\n\n')));
   if (SUMMARY.test(intro)) writeFileSync(join(folder, 'results.svg'), chartOf(summary));
 }
 
 /** `report` is Markdown that begins with a heading of the first level. */
-export async function save(name, report, folder = import.meta.dirname) {
+export function save(name, report, folder = import.meta.dirname) {
   const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../package.json'), 'utf8'));
   const body = withoutWorkingNotes(report.slice(report.indexOf('\n'))).replaceAll(/^## /gm, '### ');
-  await rewrite(folder, [[headings.get(name) ?? name, `Version ${version}, ${new Date().toISOString().slice(0, 10)}. ${body.trim()}`]]);
+  rewrite(folder, [[headings.get(name) ?? name, `Version ${version}, ${new Date().toISOString().slice(0, 10)}. ${body.trim()}`]]);
 }
 
-if (process.argv[1] === import.meta.filename) await rewrite(import.meta.dirname, []);
+if (process.argv[1] === import.meta.filename) rewrite(import.meta.dirname, []);

@@ -138,4 +138,4 @@ for (const kind of flags.only.split(',')) rows.push(...(await measure(kind)));
 const heads = ['Signal', 'Replica', 'Restarts', 'Sends', 'Failed', 'Median pause, ms', 'Longest pause, ms', 'Goal'];
 const report = ['# Rolling restart', hardware(), table(heads, rows).join('\n')].join('\n\n');
 console.log(report);
-if (flags.save) await save('Rolling restart', report);
+if (flags.save) save('Rolling restart', report);

@@ -146,5 +146,5 @@ await withServers('SYNC_FLUSH', (servers) => compare('syncSends', underJava(serv
 while (results.starts[names[0]].length < method.fewRounds) await withServers('ASYNC_FLUSH');
 const text = report(results, method, options);
 console.log(text);
-if (flags.save !== undefined) await save(flags.save, text);
+if (flags.save !== undefined) save(flags.save, text);
 process.exit(0);

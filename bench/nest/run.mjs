@@ -98,4 +98,4 @@ const summary = report(
     `They were started as \`${['node', ...execArgv].join(' ')}\`. Sums are producer + consumer + server.`,
 );
 console.log(summary);
-if (values.save !== undefined) await save(values.save, summary);
+if (values.save !== undefined) save(values.save, summary);

@@ -152,4 +152,4 @@ try {
 }
 const text = report(rounds, options);
 console.log(text);
-if (flags.save !== undefined) await save(flags.save, text);
+if (flags.save !== undefined) save(flags.save, text);

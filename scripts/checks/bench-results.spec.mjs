@@ -14,14 +14,14 @@ describe('saving a benchmark', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  it('adds a new section, and arrives at the committed summary and chart of twelve figures', async () => {
-    await save('New', '# Title\n\nMethod.', folder);
+  it('adds a new section, and arrives at the committed summary and chart of twelve figures', () => {
+    save('New', '# Title\n\nMethod.', folder);
     expect(read('results.md').split('\n## New\n')).toEqual([read('results.md', 'bench'), expect.stringContaining('Method.')]);
     expect(read('results.svg')).toBe(read('results.svg', 'bench'));
     expect(read('results.svg').match(/is better/g)).toHaveLength(12);
   });
 
-  it('compares single listeners with graphile-worker, and batches with the faster setup of pg-boss', async () => {
+  it('compares single listeners with graphile-worker, and batches with the faster setup of pg-boss', () => {
     const report = `# Chains
 
 Method.
@@ -33,7 +33,7 @@ Method.
 | ours, batch listeners | 800 |
 | pg-boss | 900 |
 | pg-boss without NOTIFY | 1,100 |`;
-    await save('chain', report, folder);
+    save('chain', report, folder);
     expect(read('results.md')).toContain('single listeners](#chains-of-transactions) | 400 | 300 (graphile-worker) |');
     expect(read('results.md')).toContain('batch listeners](#chains-of-transactions) | 800 | 1,100 (pg-boss) |');
   });
@@ -44,18 +44,18 @@ Method.
     return save('gRPC', `# gRPC\n\nMethod.\n\n${serverTable({ ours: 'ours', apache: 'Apache 5.5.1' }, [row])}`, folder);
   }
 
-  it('divides sums, and accepts a run in which the machine slowed down for all contestants', async () => {
-    await saveTurns({ ours: [1, 3, 4, 4], apache: [1, 1, 2, 2] });
+  it('divides sums, and accepts a run in which the machine slowed down for all contestants', () => {
+    saveTurns({ ours: [1, 3, 4, 4], apache: [1, 1, 2, 2] });
     expect(read('results.md')).toContain('| 2,000 (3,000 / 1,500) | 4,000 (6,000 / 3,000) | 0.50 (0.50 / 0.50) |\n');
     expect(read('results.md')).toContain('| [gRPC: messages/s](#grpc) | 2,000 | 4,000 (Apache 5.5.1) |');
   });
 
-  it('saves nothing if a ratio of the chart differs between the halves of the run', async () => {
-    await expect(saveTurns({ ours: [2, 2], apache: [1, 1.12] })).rejects.toThrow('gRPC: messages/s: 0.50 and 0.56');
+  it('saves nothing if a ratio of the chart differs between the halves of the run', () => {
+    expect(() => saveTurns({ ours: [2, 2], apache: [1, 1.12] })).toThrow('gRPC: messages/s: 0.50 and 0.56');
     expect(read('results.md')).toBe(read('results.md', 'bench'));
   });
 
-  it('replaces a section without goals and other builds, and updates summary and chart', async () => {
+  it('replaces a section without goals and other builds, and updates summary and chart', () => {
     const report = `# gRPC
 
 Starts in 24 ms (goal 100).
@@ -64,7 +64,7 @@ Starts in 24 ms (goal 100).
 | - | - | - | - | - |
 | messages a second | 3,000 (1–2) | 7 | 1,000 ✗ | ≥ 1 |
 | ours to the other build | 1 | 2 | 3 | |`;
-    await save('gRPC', report, folder);
+    save('gRPC', report, folder);
     const page = read('results.md');
     expect(page).toContain('| messages a second | 3,000 (1–2) | 1,000 |\n');
     expect(page).toContain('| [gRPC: messages/s](#grpc) | 1,000 | 3,000 (Apache 5.5.1) |');

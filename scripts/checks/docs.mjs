@@ -71,7 +71,7 @@ for (const path of [...pages, ...sources].filter((path) => !/^(released|CHANGELO
     violations.push(`${path} has an example that connects without defaults: '0.6'`);
 }
 
-// Prettier fits examples to the site's code box, but does not break comments or strings.
+// The formatter fits examples to the site's code box, but does not break comments or strings.
 const EXAMPLE_WIDTH = 80;
 for (const path of pages.filter((path) => /^(README|docs)/.test(path))) {
   for (const line of examplesOf(path).join('\n').split('\n')) {

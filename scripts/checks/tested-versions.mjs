@@ -1,6 +1,7 @@
 // Derives the manual's table of tested versions from the lists and lock files with which the checks run.
 // Usage: node scripts/checks/tested-versions.mjs      writes the table again
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { formatted } from '../../tools/formatted.mjs';
 import { ciStacks, releaseStacks } from '../ci/stacks.mjs';
 import { NEWEST_NODE } from '../ci/steps.mjs';
 import { applications, combinations, furtherApplications, furtherCombinations, TUTORIAL_PNPM, VITEST } from './packages/combinations.mjs';
@@ -81,7 +82,6 @@ export function testedVersionViolations() {
 }
 
 if (process.argv[1] === import.meta.filename) {
-  const { format, resolveConfig } = await import('prettier');
   const text = readFileSync(PAGE, 'utf8').replace(TABLE, ['| Part | Tested versions |', '| - | - |', ...rows()].join('\n'));
-  writeFileSync(PAGE, await format(text, { ...(await resolveConfig(PAGE)), filepath: PAGE }));
+  writeFileSync(PAGE, formatted(PAGE, text));
 }

@@ -5,7 +5,7 @@ import { jest } from '@jest/globals';
 import { readFileSync, writeFileSync } from 'node:fs';
 import * as os from 'node:os';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
+import { formatted } from '../../../tools/formatted.mjs';
 import type { SettingTable } from 'rocketmq-core/service';
 
 // Some defaults follow the machine. The page has those of a large one.
@@ -81,7 +81,7 @@ it('docs/reference/settings.md lists every setting of both programs once, as the
   });
   expect(listed.broker.sort()).toEqual(Object.keys(broker).sort());
   expect(listed.namesrv.sort()).toEqual(Object.keys(namesrv).sort());
-  const expected = await format(made, { ...(await resolveConfig(page)), parser: 'markdown' });
+  const expected = formatted(page, made);
   if (process.env.UPDATE_DOCS === '1') writeFileSync(page, expected);
   expect(readFileSync(page, 'utf8')).toBe(expected);
 });

@@ -104,5 +104,5 @@ await withCleanUps(async (cleanUps) => {
   const summary = report(sections, conditions);
   // The goals apply only to the usual setups.
   console.log([summary, '', ...(Object.keys(changes).length === 0 ? goals(sections) : [])].join('\n'));
-  if (values.save !== undefined) await save(values.save, summary);
+  if (values.save !== undefined) save(values.save, summary);
 });

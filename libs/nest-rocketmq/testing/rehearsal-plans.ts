@@ -6,7 +6,13 @@ import type { Injection } from './rehearsal-run.js';
 
 /** What production may do to one delivery, or to a send of the scenario. */
 export type RehearsalFault =
-  'redelivered' | 'fails-before-send' | 'fails-after-send' | 'fails-at-end' | 'concurrent' | 'interleaved' | 'overtaken';
+  | 'redelivered'
+  | 'fails-before-send'
+  | 'fails-after-send'
+  | 'fails-at-end'
+  | 'concurrent'
+  | 'interleaved'
+  | 'overtaken';
 
 export type Fault = RehearsalFault | 'fails-at-statement' | 'slow-send';
 

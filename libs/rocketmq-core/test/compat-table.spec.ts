@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
+import { formatted } from '../../../tools/formatted.mjs';
 import type { RequestParts } from '../src/broker/requests/serve.js';
 import { brokerRoutes } from '../src/broker/requests/table.js';
 import type { NamesrvParts } from '../src/namesrv/requests/serve.js';
@@ -45,7 +45,7 @@ it('docs/reference/compat.md lists every request that the route tables refuse or
   const [before, rest = ''] = text.split(BEGIN);
   const after = rest.split(END)[1] ?? '';
   const made = `${before}${BEGIN}\n\n${table}\n\n${END}${after}`;
-  const expected = await format(made, { ...(await resolveConfig(page)), parser: 'markdown' });
+  const expected = formatted(page, made);
   if (process.env.UPDATE_DOCS === '1') writeFileSync(page, expected);
   expect(readFileSync(page, 'utf8')).toBe(expected);
 });

@@ -1,7 +1,7 @@
 // Holds the tables of docs/operations/metrics.md equal to the metrics of broker and controller. Set UPDATE_DOCS=1 to write the page.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { format, resolveConfig } from 'prettier';
+import { formatted } from '../../../tools/formatted.mjs';
 import { brokerMetrics, type Metric, type MetricsSource } from '../src/broker/stats/metrics.js';
 import { controllerMetrics } from '../src/controller/index.js';
 
@@ -64,7 +64,7 @@ it('docs/operations/metrics.md lists every metric of broker and controller', asy
     return [begin, '', '| Metric | Type | Labels | Meaning |', '| - | - | - | - |', ...rows, '', end].join('\n');
   });
   expect(metrics.map(({ name }) => name).filter((name) => !made.includes(`| \`${name}\` |`))).toEqual([]);
-  const expected = await format(made, { ...(await resolveConfig(page)), parser: 'markdown' });
+  const expected = formatted(page, made);
   if (process.env.UPDATE_DOCS === '1') writeFileSync(page, expected);
   expect(readFileSync(page, 'utf8')).toBe(expected);
 });

@@ -6,7 +6,11 @@ import { perKind, type PerKind, type SqlSample } from './sql-samples.js';
  */
 
 type Value =
-  { readonly of: 'Integer' | 'Long'; readonly is: bigint } | { readonly of: 'Double'; readonly is: number } | Text | Truth | null;
+  | { readonly of: 'Integer' | 'Long'; readonly is: bigint }
+  | { readonly of: 'Double'; readonly is: number }
+  | Text
+  | Truth
+  | null;
 interface Text {
   readonly of: 'String';
   readonly is: string;

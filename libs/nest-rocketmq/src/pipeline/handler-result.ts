@@ -11,7 +11,8 @@ interface Returned {
 
 /** A call is `recovered` if a filter or an interceptor has ended its failure. Its work may have stopped halfway. */
 export type ReturnedResult =
-  (Returned & { readonly kind: 'returned' }) | (Returned & { readonly kind: 'recovered'; readonly error: Error });
+  | (Returned & { readonly kind: 'returned' })
+  | (Returned & { readonly kind: 'recovered'; readonly error: Error });
 
 /** How one call of a handler has ended. */
 export type HandlerResult = ReturnedResult | { readonly kind: 'threw'; readonly error: Error };

@@ -72,7 +72,8 @@ export interface BrokerOptions {
 
 /** `replication` is absent for a broker that has never had a replica. */
 export type BrokerHealth =
-  { readonly status: 'up'; readonly replication?: ReplicationStatus } | { readonly status: 'down'; readonly reason: string };
+  | { readonly status: 'up'; readonly replication?: ReplicationStatus }
+  | { readonly status: 'down'; readonly reason: string };
 
 /** The start waits at most this long for the first registration. */
 const REGISTER_WAIT_MS = 3000;

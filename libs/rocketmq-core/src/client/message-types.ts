@@ -128,7 +128,8 @@ export interface SendResult {
 
 /** The result of one message of a batch. */
 export type BatchItemResult =
-  { readonly sent: true; readonly result: SendResult } | { readonly sent: false; readonly messageId: string; readonly error: Error };
+  | { readonly sent: true; readonly result: SendResult }
+  | { readonly sent: false; readonly messageId: string; readonly error: Error };
 
 /**
  * A received message. The application may keep or copy it.

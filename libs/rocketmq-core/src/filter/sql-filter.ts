@@ -46,7 +46,8 @@ export class SqlFilter {
 }
 
 export type SqlCompilation =
-  { readonly kind: 'compiled'; readonly filter: SqlFilter } | { readonly kind: 'refused'; readonly reason: string };
+  | { readonly kind: 'compiled'; readonly filter: SqlFilter }
+  | { readonly kind: 'refused'; readonly reason: string };
 
 export function compileSql(expression: string): SqlCompilation {
   try {

@@ -8,7 +8,8 @@ import { fetchText } from './sockets/fetch-text.js';
 
 /** Where the list of name servers comes from. */
 export type NameServerSource =
-  { readonly kind: 'fixed'; readonly addresses: readonly string[] } | { readonly kind: 'endpoint'; readonly url: string };
+  | { readonly kind: 'fixed'; readonly addresses: readonly string[] }
+  | { readonly kind: 'endpoint'; readonly url: string };
 
 export interface NameServerSettings {
   /** `host:port;host:port` or a list. Takes precedence over the other settings. */

@@ -19,7 +19,16 @@ export interface Block {
 }
 
 export type Leaf =
-  'write' | 'send' | 'hook' | 'read' | 'shared read' | 'pool write' | 'pool read' | 'caught write' | 'caught read' | 'serializable';
+  | 'write'
+  | 'send'
+  | 'hook'
+  | 'read'
+  | 'shared read'
+  | 'pool write'
+  | 'pool read'
+  | 'caught write'
+  | 'caught read'
+  | 'serializable';
 
 export type CorrectStep =
   | { readonly kind: Leaf; readonly way: number }

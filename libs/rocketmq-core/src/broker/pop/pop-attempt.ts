@@ -18,7 +18,8 @@ export interface PopAttemptParts {
 
 /** What was read from one queue: new messages up to `cursor`, or messages that have a lease. */
 type QueueRead = { readonly source: Source; readonly row: PopQueueState; readonly found: readonly FoundRecord[] } & (
-  { readonly cursor: number; readonly leases?: undefined } | { readonly leases: readonly Lease[] }
+  | { readonly cursor: number; readonly leases?: undefined }
+  | { readonly leases: readonly Lease[] }
 );
 
 interface Delivery {

@@ -6,7 +6,9 @@ import type { Failure } from './verdicts.js';
 
 /** What becomes of a message that its listener did not consume. */
 export type NextDelivery =
-  { readonly kind: 'retry'; readonly afterMs: number } | { readonly kind: 'dead letter' } | { readonly kind: 'dropped' };
+  | { readonly kind: 'retry'; readonly afterMs: number }
+  | { readonly kind: 'dead letter' }
+  | { readonly kind: 'dropped' };
 
 /** Failures after which a message is given up, unless the consumer or its group on the broker has another limit. */
 export const RECONSUME_TIMES = 16;
