@@ -69,6 +69,18 @@ describe('Loop', () => {
     expect(lines[0]).toEqual(['error', 'test loop failed', { error: 'no luck' }]);
   });
 
+  it('logs a lasting error every ten seconds, and a different error at once', async () => {
+    let reason = 'too many open files';
+    const { clock, lines, loop } = setUp(() => Promise.reject(new Error(reason)));
+    loop.start();
+    await clock.advance(10_500);
+    expect(lines).toHaveLength(2);
+    reason = 'no space left';
+    await clock.advance(100);
+    await loop.stop();
+    expect(lines.slice(2)).toEqual([['error', 'test loop failed', { error: reason }]]);
+  });
+
   it('waits for the current run when it stops, and starts none afterwards', async () => {
     const gate = deferred<void>();
     let ended = false;

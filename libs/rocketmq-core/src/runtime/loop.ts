@@ -16,6 +16,9 @@ export interface LoopOptions {
   readonly nextWork?: () => NextWork;
 }
 
+/** Some loops run 20 times a second, and a lasting error would flood the log. */
+const REPEAT_ERROR_MS = 10_000;
+
 /**
  * Calls `run` repeatedly, never twice at the same time. A kick during a run causes another run, so no kick is lost.
  * An error of `run` is logged, and the loop continues. No run sees the AsyncLocalStorages of the caller of `start` or `kick`.
@@ -27,6 +30,7 @@ export class Loop {
   private kicked = false;
   private watch: Timer | undefined;
   private nextRunAt = 0;
+  private loggedError: { readonly text: string; readonly atMs: number } | undefined;
 
   constructor(private readonly options: LoopOptions) {}
 
@@ -82,8 +86,17 @@ export class Loop {
     this.kicked = false;
     try {
       await this.options.run();
+      this.loggedError = undefined;
     } catch (error) {
-      this.options.logger.log('error', `${this.options.name} failed`, { error: messageOf(error) });
+      this.logError(messageOf(error));
     }
+  }
+
+  private logError(text: string): void {
+    const { name, clock, logger } = this.options;
+    const atMs = clock.monotonic();
+    if (this.loggedError?.text === text && atMs - this.loggedError.atMs < REPEAT_ERROR_MS) return;
+    this.loggedError = { text, atMs };
+    logger.log('error', `${name} failed`, { error: text });
   }
 }
