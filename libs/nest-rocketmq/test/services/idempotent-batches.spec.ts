@@ -4,6 +4,7 @@ import { createPool, type PoolOptions } from 'mysql2/promise';
 import { randomUUID } from 'node:crypto';
 import pg from 'pg';
 import { eventually } from 'rocketmq-core/testing';
+import { isLong } from '../../../rocketmq-core/test/kit/sizes.js';
 import { MySql } from '../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { RedisServer } from '../../../rocketmq-core/test/kit/redis-server.js';
@@ -17,7 +18,7 @@ import { TransactionRunner } from '../../src/sql/runner/transaction-runner.js';
 import { batchFailures, batchKeys, batchLeases, batchListener, batchTransactions, type BatchScene } from '../idempotent-batches.suite.js';
 import { signal } from '../listening.js';
 import { driver } from './database/libraries.js';
-import { isWide, librariesOn } from './database/matrix.js';
+import { librariesOn } from './database/matrix.js';
 import { execute, numbers, type ServiceOptions } from './database/service.js';
 import { World } from './database/world.js';
 
@@ -204,13 +205,13 @@ describe.each(['postgres', 'mysql'] as const)('an idempotent batch listener on %
 
   describe('in detail', () => {
     const world = new World(dialect, () => driver(dialect, server.url));
-    if (isWide || dialect === 'mysql') batchKeys(() => sceneOf(world));
-    if (isWide || dialect === 'postgres') batchFailures(() => sceneOf(world));
+    if (isLong || dialect === 'mysql') batchKeys(() => sceneOf(world));
+    if (isLong || dialect === 'postgres') batchFailures(() => sceneOf(world));
     races(world);
   });
 
   if (dialect === 'mysql') {
-    describe.each(Object.entries(mysqlSettings).slice(0, isWide ? undefined : 1))('with a pool that %s', (_name, settings) =>
+    describe.each(Object.entries(mysqlSettings).slice(0, isLong ? undefined : 1))('with a pool that %s', (_name, settings) =>
       withMysqlSettings(worldWith(() => server.url, settings)),
     );
 
@@ -241,7 +242,7 @@ describe.each(['postgres', 'mysql'] as const)('an idempotent batch listener on %
           write: (value: number) => store.transaction().query(`INSERT INTO effects VALUES (${value})`),
         };
       };
-      for (const contract of [batchKeys, ...(isWide ? [batchTransactions] : [])]) contract(open);
+      for (const contract of [batchKeys, ...(isLong ? [batchTransactions] : [])]) contract(open);
     });
 
   if (dialect === 'postgres')
@@ -255,6 +256,6 @@ describe.each(['postgres', 'mysql'] as const)('an idempotent batch listener on %
       afterAll(() => (client.disconnect(), redis.stop()));
       const write = (value: number) => world.execute(`INSERT INTO effects VALUES (${value})`);
       const open = async () => ({ ...(await sceneOf(world)), store: new RedisIdempotencyStore({ client }), write });
-      for (const contract of [batchLeases, ...(isWide ? [batchKeys, batchFailures] : [])]) contract(open);
+      for (const contract of [batchLeases, ...(isLong ? [batchKeys, batchFailures] : [])]) contract(open);
     });
 });

@@ -1,6 +1,7 @@
 import 'reflect-metadata';
 import { Redis } from 'ioredis';
 import pg from 'pg';
+import { isLong } from '../../../rocketmq-core/test/kit/sizes.js';
 import { MySql } from '../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { RedisServer } from '../../../rocketmq-core/test/kit/redis-server.js';
@@ -10,7 +11,6 @@ import type { IdempotencyStore } from '../../src/index.js';
 import { keyTableToken } from '../../src/rocketmq.tokens.js';
 import { reusedIds, type ReusedIdScene } from '../reused-ids.suite.js';
 import { driver, libraries } from './database/libraries.js';
-import { isWide } from './database/matrix.js';
 import { World } from './database/world.js';
 
 const DAY_MS = 86_400_000;
@@ -26,10 +26,10 @@ describe.each(['postgres', 'mysql'] as const)('a reused id on %s', (dialect) => 
   beforeAll(async () => void (server = await (dialect === 'mysql' ? MySql.start() : Postgres.start())));
   afterAll(() => server.stop());
 
-  describe.each<keyof typeof libraries>(isWide ? ['driver', 'prisma'] : ['driver'])('with %s', (name) => {
+  describe.each<keyof typeof libraries>(isLong ? ['driver', 'prisma'] : ['driver'])('with %s', (name) => {
     const world = new World(dialect, () => libraries[name](dialect, server.url));
     // On PostgreSQL, CI runs these with `SqlIdempotencyStore` below.
-    if (isWide || dialect === 'mysql') reusedIds(() => sceneOf(world));
+    if (isLong || dialect === 'mysql') reusedIds(() => sceneOf(world));
 
     it.each(['id', 'long'.repeat(255), 'long'.repeat(300)])('prolongs a key for a later message with its id (%#)', async (key) => {
       const { store } = await sceneOf(world);

@@ -2,7 +2,7 @@ import { seedsOf } from '../../../../rocketmq-core/test/kit/seeds.js';
 import { isLong, SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
 import type { DatabaseDialect } from '../../../src/index.js';
 import { driver, typeOrm, type Library } from '../database/libraries.js';
-import { isWide, librariesOn, testedLibraries, type Selection } from '../database/matrix.js';
+import { librariesOn, testedLibraries, type Selection } from '../database/matrix.js';
 import { execute } from '../database/service.js';
 import { lockedVersion, namedLibraries, usesOldest, usesOrms } from '../database/versions.js';
 import { World, type DatabaseServer } from '../database/world.js';
@@ -72,7 +72,7 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
     // CI runs a library with one option on PostgreSQL, and with the other on MariaDB. A named library runs with `defaults`.
     const chosen = namedLibraries === undefined ? (shift + (dialect === 'postgres' ? 0 : 1)) % 2 : 0;
     const joining = JOINING_MODES.filter((_, at) => isLong || at === chosen);
-    const modes: Mode[] = AMBIENT.includes(name) && (isWide || dialect === 'postgres') ? [...joining, 'no option'] : joining;
+    const modes: Mode[] = AMBIENT.includes(name) && (isLong || dialect === 'postgres') ? [...joining, 'no option'] : joining;
 
     loadedVersion(world, name);
 

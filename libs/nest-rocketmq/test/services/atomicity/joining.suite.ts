@@ -1,12 +1,12 @@
 // Single situations of joined code, each with the result that the manual promises.
 import { eventually } from 'rocketmq-core/testing';
 import type { DataSource, EntityManager, EntitySubscriberInterface, QueryRunner } from 'typeorm';
+import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { KeyTable } from '../../../src/sql/tables/key-table.js';
 import { TransactionEndedError } from '../../../src/index.js';
 import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
 import { signal } from '../../listening.js';
 import { Write, type Library } from '../database/libraries.js';
-import { isWide } from '../database/matrix.js';
 import { execute, numbers, select } from '../database/service.js';
 import { usesOldest } from '../database/versions.js';
 import type { World } from '../database/world.js';
@@ -281,7 +281,7 @@ export function typeOrmDetails(world: World, rival: () => Library): void {
     });
 
     // This takes ten seconds of real time, and no statement depends on the dialect.
-    if (isWide || world.dialect === 'postgres')
+    if (isLong || world.dialect === 'postgres')
       it('names a listener whose calls hold the whole pool and wait for more', async () => {
         const service = await start({ joinTransactions: false });
         const over = signal();

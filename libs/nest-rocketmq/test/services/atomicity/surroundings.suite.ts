@@ -6,11 +6,11 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { randomUUID } from 'node:crypto';
 import type pg from 'pg';
 import { eventually } from 'rocketmq-core/testing';
+import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { drizzleAdapter } from '../../../src/index.js';
 import { rowsOf, type Query } from '../../../src/sql/base/database-adapter.js';
 import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
 import type { Library } from '../database/libraries.js';
-import { isWide } from '../database/matrix.js';
 import { insert } from '../database/ordinary-code.js';
 import { numbers, select } from '../database/service.js';
 import { requireFor } from '../database/versions.js';
@@ -71,7 +71,7 @@ export function surroundingsContract(world: World, rival: () => Library, url: ()
     if (name === 'drizzle') drizzleReplicas(world, url);
 
     // The shortest timeout of MySQL is a second.
-    if (isWide || world.dialect === 'postgres' || ['typeOrm', 'prisma'].includes(name))
+    if (isLong || world.dialect === 'postgres' || ['typeOrm', 'prisma'].includes(name))
       it.each(['a write', 'the commit'])('names the idle timeout that closes its connection before %s', async (next) => {
         const { database, warnings } = await start(RECOMMENDED);
         const { setting, value, id, session } = IDLE[world.dialect];

@@ -5,8 +5,6 @@ import { libraries, type OpenLibrary } from './libraries.js';
 import { orms, sequelize } from './orms.js';
 import { namedLibraries, usesOrms } from './versions.js';
 
-export const isWide = isLong;
-
 function namedAmong(all: Readonly<Record<string, OpenLibrary>>): [string, OpenLibrary][] {
   return (namedLibraries ?? Object.keys(all)).map((name) => {
     const open = all[name];
@@ -22,5 +20,5 @@ export type Selection = Readonly<Record<DatabaseDialect, readonly (keyof typeof 
 export function librariesOn(dialect: DatabaseDialect, inCi: Selection): [string, OpenLibrary][] {
   // Some contracts hold six transactions at once, which is more than the default pool of Sequelize allows.
   if (usesOrms) return namedAmong({ ...orms, sequelize: (_, url) => sequelize(dialect, url, { pool: { max: 10 } }) });
-  return testedLibraries.filter(([name]) => isWide || namedLibraries !== undefined || inCi[dialect].some((selected) => selected === name));
+  return testedLibraries.filter(([name]) => isLong || namedLibraries !== undefined || inCi[dialect].some((selected) => selected === name));
 }

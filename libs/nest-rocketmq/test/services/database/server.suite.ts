@@ -1,4 +1,5 @@
 import { eventually } from 'rocketmq-core/testing';
+import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { DatabaseUnavailableError, StoreConfigurationError, type DatabaseDialect } from '../../../src/index.js';
 import { rowsOf } from '../../../src/sql/base/database-adapter.js';
 import { causeText, isOutage } from '../../../src/supervision/driver-errors.js';
@@ -7,7 +8,7 @@ import { idempotencyContract, lockingContract, MANY, sendingContract, startupCon
 import { conflicts, slowListeners } from './contention.suite.js';
 import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
 import { driver, prisma, type Library, type OpenLibrary } from './libraries.js';
-import { isWide, librariesOn, testedLibraries, type Selection } from './matrix.js';
+import { librariesOn, testedLibraries, type Selection } from './matrix.js';
 import { delayContract, orderContract, outboxFailures, outboxLimits, outboxVolumes, sharedOutbox } from './outbox.suite.js';
 import { relayContract } from './relay.suite.js';
 import { sqlBackend } from './sql-backend.suite.js';
@@ -136,22 +137,22 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
   describe('races and faults', () => {
     const world = new World(dialect, () => driver(dialect, server.url));
     for (const races of [checkRaces, keyRaces, relayRaces, sharedOutbox]) races(world);
-    const runsOn = (inCi: typeof dialect) => isWide || dialect === inCi;
+    const runsOn = (inCi: typeof dialect) => isLong || dialect === inCi;
     if (runsOn('postgres')) outboxLimits(world);
     if (runsOn('mysql')) outboxFailures(world);
-    if (isWide) outboxVolumes(world);
+    if (isLong) outboxVolumes(world);
     // These wait for real timeouts, which are longest with MySQL.
-    if (isWide || dialect === 'postgres') {
+    if (isLong || dialect === 'postgres') {
       abortedCalls(world);
       outages(world, () => server);
     }
-    if (isWide && dialect === 'mysql') describe('behind the pool of Prisma', () => poolTimeouts(world, () => server));
+    if (isLong && dialect === 'mysql') describe('behind the pool of Prisma', () => poolTimeouts(world, () => server));
     describe('under contention', () => {
       conflicts(world, () => driver(dialect, server.url));
-      if (isWide || dialect === 'postgres') slowListeners(world, () => driver(dialect, server.url));
+      if (isLong || dialect === 'postgres') slowListeners(world, () => driver(dialect, server.url));
     });
     startupReports(world);
-    if (isWide || dialect === 'postgres') secondDatabase(world, () => driver(dialect, server.url));
+    if (isLong || dialect === 'postgres') secondDatabase(world, () => driver(dialect, server.url));
     tableChecks(world, () => server.url);
   });
 }

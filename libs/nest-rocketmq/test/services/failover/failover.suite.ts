@@ -1,6 +1,7 @@
 // Services with default pool settings lose their database at each point of a transaction, and must recover without a restart.
 import { writeFile } from 'node:fs/promises';
 import { eventually } from 'rocketmq-core/testing';
+import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import {
   databaseSchema,
   RocketMQListenerRegistry,
@@ -11,7 +12,7 @@ import {
 import { dialectOf } from '../../../src/sql/dialects/schema.js';
 import { Arrivals, signal } from '../../listening.js';
 import { driver, type Library, type OpenLibrary } from '../database/libraries.js';
-import { isWide, testedLibraries } from '../database/matrix.js';
+import { testedLibraries } from '../database/matrix.js';
 import { execute, numbers, select, Service } from '../database/service.js';
 import { usesOrms } from '../database/versions.js';
 import { World, type DatabaseServer } from '../database/world.js';
@@ -29,7 +30,7 @@ const IN_CI: Cell[] = [
   ['read-only', 'before BEGIN'],
   ['refused', 'at COMMIT'],
 ];
-const CELLS = isWide ? FAULTS.flatMap((fault) => POINTS.map((point): Cell => [fault, point])) : IN_CI;
+const CELLS = isLong ? FAULTS.flatMap((fault) => POINTS.map((point): Cell => [fault, point])) : IN_CI;
 const ORDERS = 4;
 
 /** The remedies join the shorter list of libraries, so that the pools together stay below the server's limit. */
@@ -238,7 +239,7 @@ export function describeFailover(dialect: DatabaseDialect, start: () => Promise<
 
   it('keeps the connection of a statement that waits for a lock, and names the wait', () => underLock(world, server.url));
 
-  if (dialect === 'postgres' && isWide)
+  if (dialect === 'postgres' && isLong)
     it.each(POINTS)('handles each order once when the connections to PgBouncer go silent %s', async (point) => {
       const pooler = await PgBouncer.start(server.url);
       await withShops(world, pooler, 'silent', (shops) => Promise.all(shops.map((shop) => shop.place(point)))).finally(() => pooler.stop());

@@ -1,6 +1,7 @@
 // Code that is correct without a transaction, and wrong inside one. The rehearsal has to find each case by running it.
 import { Test } from '@nestjs/testing';
 import { debounceTime, Subject } from 'rxjs';
+import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import {
   Idempotent,
   prismaAdapter,
@@ -14,7 +15,6 @@ import {
 } from '../../../src/index.js';
 import { rehearse, RocketMQTestingModule, type RehearsalOptions } from '../../../testing/index.js';
 import { driver, type Library } from '../database/libraries.js';
-import { isWide } from '../database/matrix.js';
 import { prismaClient } from '../database/prisma.js';
 import { execute, select } from '../database/service.js';
 
@@ -191,8 +191,8 @@ export function describeTransactionEffects(dialect: DatabaseDialect, url: () => 
   });
   afterAll(() => cart.library.close());
 
-  if (isWide) describeSpellings(cart, dialect, url);
-  if (isWide || dialect === 'postgres') {
+  if (isLong) describeSpellings(cart, dialect, url);
+  if (isLong || dialect === 'postgres') {
     describeLastPart(cart);
     describeFailures(cart);
   }

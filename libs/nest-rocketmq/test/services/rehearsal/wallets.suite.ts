@@ -5,6 +5,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import {
   Idempotent,
   RocketMQDatabase,
@@ -15,7 +16,7 @@ import {
 } from '../../../src/index.js';
 import { rehearse, RocketMQTestingModule, type RehearsalOptions } from '../../../testing/index.js';
 import type { Library } from '../database/libraries.js';
-import { isWide, librariesOn } from '../database/matrix.js';
+import { librariesOn } from '../database/matrix.js';
 import type { Run } from '../database/ordinary-code.js';
 import { execute, select } from '../database/service.js';
 import type { DatabaseServer } from '../database/world.js';
@@ -288,7 +289,7 @@ export function describeRehearsals(dialect: DatabaseDialect, start: () => Promis
   afterAll(() => server.stop());
 
   describe.each(librariesOn(dialect, { postgres: ['driver', 'prisma'], mysql: ['driver'] }))('with %s', (name, open) => {
-    const isThorough = name === 'driver' && (isWide || dialect === 'postgres');
+    const isThorough = name === 'driver' && (isLong || dialect === 'postgres');
     let library: Library;
     beforeAll(async () => {
       library = await open(dialect, server.url);
