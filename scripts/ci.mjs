@@ -62,15 +62,15 @@ async function runStep([name, step]) {
   const [file, stamp] = [resultFileOf(name), stampOf(step)];
   rmSync(file, { force: true });
   const title = `\n=== ${name}: ${step.command}`;
-  if (!step.isBackground) console.log(title);
-  const ended = await (step.isBackground
-    ? runTimed(atLowestPriority(step.command), `${file}.times`)
-    : runTimed(step.command, `${file}.times`, (text) => process.stdout.write(text)));
-  if (step.isBackground) console.log(`${title}\n${ended.output}`);
+  const isConcurrent = step.isBackground || step.isInSecondLane;
+  if (!isConcurrent) console.log(title);
+  const command = step.isBackground ? atLowestPriority(step.command) : step.command;
+  const ended = await runTimed(command, `${file}.times`, isConcurrent ? undefined : (text) => process.stdout.write(text));
+  if (isConcurrent) console.log(`${title}\n${ended.output}`);
   console.log(`=== ${name} took ${timesOf(ended)}`);
   const result = { ...testCountsOf(ended), seconds: ended.seconds, cpuSeconds: ended.cpuSeconds };
   for (const [line] of ended.output.matchAll(/^( {2}● (?!Console$)|To repeat: ).*/gm)) failures.add(`${name}: ${line.trim()}`);
-  addResult(name, result, step.isBackground ? ', in the background' : '');
+  addResult(name, result, isConcurrent ? ', in the background' : '');
   // A file that was edited during the run may not have been tested.
   const isGreen = result.failed === 0 && stamp === stampOf(step);
   writeFileSync(file, JSON.stringify({ ...result, stamp: isGreen ? stamp : undefined }));
@@ -86,10 +86,12 @@ if (flags.list) {
 mkdirSync(RESULTS, { recursive: true });
 const began = performance.now();
 const background = [];
+let secondLane = Promise.resolve();
 for (const entry of steps) {
-  const [, { isBackground, isAlone, isPrerequisite }] = entry;
+  const [, { isBackground, isInSecondLane, isAlone, isPrerequisite }] = entry;
   if (isAlone) await Promise.all(background);
   if (isBackground) background.push(runStep(entry));
+  else if (isInSecondLane) background.push((secondLane = secondLane.then(() => runStep(entry))));
   else await runStep(entry);
   if (isPrerequisite && total.failed > 0) break;
 }

@@ -69,6 +69,11 @@ describe('ci --changed', () => {
     expect(await changed(['--release'])).toEqual(['build', 1]);
   });
 
+  itWith('git')('waits for the steps of the second lane, and counts their failures', async () => {
+    write('red', '');
+    expect(await changed(['--release', 'packages', 'systems'])).toEqual(['build', 'build', 1]);
+  });
+
   itWith('git')('runs only the steps that the changes since a commit affect', async () => {
     const since = ['--since', 'HEAD', 'planted', 'services'];
     const git = (...args) => execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.com', ...args], { cwd: clone });

@@ -133,10 +133,15 @@ const { apache } = JSON.parse(readFileSync(new URL('../../tools/versions.json', 
 const olderApache = apache.servers.slice(1).map(({ broker }) => `Apache ${broker}`);
 export const NEWEST_NODE = '26';
 
-/** The breadth that CI lacks, at the size of CI. If the step with `isPrerequisite` fails, no other runs. */
+/**
+ * The breadth that CI lacks, at the size of CI. If the step with `isPrerequisite` fails, no other runs. The database tests spend half of their time
+ * waiting, so the steps with `isInSecondLane` run beside them, one at a time. They have deadlines, and therefore keep the normal priority.
+ */
 export const releaseSteps = {
   install: { command: built('node scripts/ci/install-release.mjs'), inputs: [], isPrerequisite: true },
   node: { command: atSize('quick', onNode(NEWEST_NODE, 'npm test')), inputs: inputs.specs },
+  packages: { ...ciSteps.packages, isInSecondLane: true },
+  systems: { command: built('node scripts/checks/systems.mjs alpine windows-start'), inputs: inputs.systems, isInSecondLane: true },
   disks: { command: storeOn('macos'), inputs: inputs.disks, isBackground: true },
   ...Object.fromEntries(Object.entries(releaseStacks).map(([name, stack]) => [name, stackStep(stack)])),
   services: {
@@ -152,9 +157,7 @@ export const releaseSteps = {
   },
   // Every other file of the release check runs here, so that a new one cannot be forgotten.
   specs: { command: jest(`--ignoreProjects services interop ${RELEASE_SPECS}`), inputs: inputs.specs },
-  packages: ciSteps.packages,
   sample: { command: 'node scripts/checks/sample.mjs postgres', inputs: inputs.sample },
-  systems: { command: built('node scripts/checks/systems.mjs alpine windows-start'), inputs: inputs.systems },
   // `npm run build` does not use the Nest CLI, whose project file must work too.
   nest: {
     command: 'node scripts/checks/nest-cli.mjs sample-order',

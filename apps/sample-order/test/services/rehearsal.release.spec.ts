@@ -4,6 +4,7 @@ import { jest } from '@jest/globals';
 import { Logger, type Type } from '@nestjs/common';
 import { rehearse } from 'nest-rocketmq/testing';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
+import { isLong, itInLongSet } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
 import { AppModule } from '../../src/app.module.js';
 import { OrderConfirmationListener } from '../../src/orders/order-confirmation.listener.js';
 import { OrderShippingListener } from '../../src/orders/order-shipping.listener.js';
@@ -20,7 +21,7 @@ const TIMEOUT_MS = 900_000;
 let postgres: Postgres;
 
 /** Injects faults only into the given listener, which saves time. */
-const rehearseAt = (name?: string) =>
+const rehearseAt = (name?: string, selection: { only?: string } = {}) =>
   withSettings({ ...scenarioSettings, DATABASE_URL: postgres.url }, () =>
     rehearse({
       ...paidAndUnpaid(),
@@ -28,6 +29,7 @@ const rehearseAt = (name?: string) =>
       reset: empty,
       runsMax: Infinity,
       skip: ({ listener }) => name !== undefined && listener !== name,
+      ...selection,
     }),
   );
 
@@ -46,7 +48,7 @@ afterEach(() => void jest.restoreAllMocks());
 afterAll(() => postgres.stop());
 
 describe('the rehearsal of the order service', () => {
-  it(
+  itInLongSet(
     'passes with every fault while the service is intact',
     async () => {
       expect((await rehearseAt()).result).toEqual(expectedResult);
@@ -65,8 +67,9 @@ describe('the rehearsal of the order service', () => {
       const options: unknown = Reflect.getOwnMetadata(IDEMPOTENT, prototype, method);
       expect(Reflect.deleteMetadata(IDEMPOTENT, prototype, method)).toBe(true);
       const name = `${listener.name}.${method}`;
+      const only = `${name}#1:concurrent`;
       try {
-        await expect(rehearseAt(name)).rejects.toThrow(`Repeat this run with only: '${name}#1:concurrent'`);
+        await expect(rehearseAt(name, isLong ? {} : { only })).rejects.toThrow(`Repeat this run with only: '${only}'`);
       } finally {
         Reflect.defineMetadata(IDEMPOTENT, options, prototype, method);
       }
@@ -74,7 +77,7 @@ describe('the rehearsal of the order service', () => {
     TIMEOUT_MS,
   );
 
-  it(
+  itInLongSet(
     'reports a confirmation without its condition on the status',
     async () => {
       removeCondition('CONFIRMED');
