@@ -1,3 +1,4 @@
+import type { ClusterResult, GroupSummary } from 'rocketmq-core/client';
 import { failureOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { TTL_MS_PER_GROUP } from '../cluster/lag-monitor.js';
@@ -6,7 +7,7 @@ import { ttlBySize } from '../cluster/read-cache.js';
 const GROUPS_AT_ONCE = 50;
 
 /** Reads all groups, because a broker creates a group when it is asked for the settings of an unknown one. */
-export const groupConfigs = ({ admin, cache }: ClusterView) =>
+export const groupConfigs = ({ admin, cache }: ClusterView): Promise<ClusterResult<GroupSummary>> =>
   cache.read(
     'group configs',
     () => admin.catalog.groups(),
