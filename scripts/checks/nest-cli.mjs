@@ -1,7 +1,7 @@
 // Checks `nest build`, `nest start` and `nest start --watch` for each application of nest-cli.json, in a clone that is installed but not built.
 // Usage: node scripts/checks/nest-cli.mjs [application]
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { commitCopy } from '../ci/work-tree.mjs';
@@ -54,11 +54,11 @@ try {
   await run('npm', ['ci', '--prefer-offline', '--no-audit', '--no-fund'], { cwd });
   for (const [name, { type, sourceRoot }] of Object.entries(JSON.parse(readFileSync('nest-cli.json', 'utf8')).projects)) {
     if (type !== 'application' || name !== (process.argv[2] ?? name)) continue;
-    await run('npx', ['nest', 'build', name], { cwd });
+    // `nest start` builds the application as `nest build` does.
     for (const isWatching of [false, true]) await checkStart(name, sourceRoot, isWatching);
     console.log(`the Nest CLI builds, starts and restarts ${name}`);
   }
   await run('npx', ['nest', 'build', '--all'], { cwd });
 } finally {
-  rmSync(cwd, { recursive: true, force: true });
+  await run('rm', ['-rf', cwd]);
 }

@@ -5,7 +5,7 @@
 // Usage: node scripts/checks/packages.mjs              what continuous integration runs: one case of each kind
 //        node scripts/checks/packages.mjs <pattern>    only the checks whose names match, such as `tutorial` or `pnpm`
 //        TEST_BREADTH=release node scripts/checks/packages.mjs  the other cases: more versions, forms and package managers, the separate packages, and publishing
-import { copyFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { manifest } from '../build/tree.mjs';
@@ -76,10 +76,10 @@ async function judgeFull() {
   return 'nothing is wrong with the full package';
 }
 
-async function judgeFurtherEntries() {
-  const onlyModules = Object.keys(manifest(programs[0]).exports).map((entry) => `server${entry.slice(1)}`);
-  await attwOfFull('--exclude-entrypoints', ...TYPICAL_ENTRIES, ...onlyModules);
-  return 'nothing is wrong with the other entry points of the full package';
+/** The separate packages are checked whole, and the full one derives all entry points of a part from theirs by one rule. */
+async function judgeFurtherParts() {
+  await attwOfFull('--entrypoints', 'testing', 'core/client', 'grpc');
+  return 'nothing is wrong with the other parts of the full package';
 }
 
 async function loadEntries(path) {
@@ -236,14 +236,14 @@ async function releaseChecks() {
   return [
     ['registry', () => runRegistry(join(folder, 'registry'), release)],
     ...named('application', furtherApplications, checkApplication),
+    ...named('contract', furtherCombinations, (row, at) => contract(row, at, vitest)),
     ['tutorial pnpm', checkWithPnpm],
     ['separate', () => checkSeparate(workspaces)],
     ['console', checkConsole],
-    ['lint full', judgeFurtherEntries],
+    ['lint full', judgeFurtherParts],
     ...named('lint', workspaces, judge),
     ['workspaces', () => compareWithWorkspaces(release, [...workspaces, consoleWorkspace])],
     ['trusted publishing', () => runTrustedPublishing(release)],
-    ...named('contract', furtherCombinations, (row, at) => contract(row, at, vitest)),
   ];
 }
 
@@ -253,4 +253,4 @@ if (wanted.length === 0) throw new Error(`no check matches ${process.argv[2]}`);
 await makeRelease(release);
 await each(wanted.map(([, task]) => task));
 // After a failure the projects stay, for inspection.
-rmSync(folder, { recursive: true, force: true });
+await run('rm', ['-rf', folder]);

@@ -139,9 +139,15 @@ export const NEWEST_NODE = '26';
  */
 export const releaseSteps = {
   install: { command: built('node scripts/ci/install-release.mjs'), inputs: [], isPrerequisite: true },
-  node: { command: atSize('quick', onNode(NEWEST_NODE, 'npm test')), inputs: inputs.specs },
+  // `npm run build` does not use the Nest CLI, whose project file must work too.
+  nest: {
+    command: 'node scripts/checks/nest-cli.mjs sample-order',
+    inputs: [programs, 'scripts/checks/nest-cli.mjs', 'scripts/checks/packages'],
+    isInSecondLane: true,
+  },
   packages: { ...ciSteps.packages, isInSecondLane: true },
   systems: { command: built('node scripts/checks/systems.mjs alpine windows-start'), inputs: inputs.systems, isInSecondLane: true },
+  node: { command: atSize('quick', onNode(NEWEST_NODE, 'npm test')), inputs: inputs.specs },
   disks: { command: storeOn('macos'), inputs: inputs.disks, isBackground: true },
   ...Object.fromEntries(Object.entries(releaseStacks).map(([name, stack]) => [name, stackStep(stack)])),
   services: {
@@ -158,9 +164,4 @@ export const releaseSteps = {
   // Every other file of the release check runs here, so that a new one cannot be forgotten.
   specs: { command: jest(`--ignoreProjects services interop ${RELEASE_SPECS}`), inputs: inputs.specs },
   sample: { command: 'node scripts/checks/sample.mjs postgres', inputs: inputs.sample },
-  // `npm run build` does not use the Nest CLI, whose project file must work too.
-  nest: {
-    command: 'node scripts/checks/nest-cli.mjs sample-order',
-    inputs: [programs, 'scripts/checks/nest-cli.mjs', 'scripts/checks/packages'],
-  },
 };

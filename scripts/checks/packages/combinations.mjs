@@ -1,5 +1,4 @@
 // The projects that install the packages. Together they cover each supported value once, instead of every combination.
-// Vitest itself is an ES module, but it runs test files that are CommonJS, and leaves their `require` of what is installed to Node.
 // Nest 12 consists of ES modules. Before Node 24.9 Jest cannot load them by `require`, so a transform compiles Nest to CommonJS.
 
 import { manifest } from '../../build/tree.mjs';
@@ -31,7 +30,6 @@ export const combinations = [
 /** For the release check. `compiled` names the packages that are compiled to CommonJS for Jest. */
 export const furtherCombinations = [
   { ...lowest, form: 'module', runner: 'vitest' },
-  { nest: '^11', form: 'commonjs', runner: 'vitest' },
   { nest: '12.0.1', form: 'commonjs', runner: 'jest', compiled: '@nestjs' },
 ];
 

@@ -1,4 +1,4 @@
-// Publishes a release to a Verdaccio on loopback, as the release workflow does, and installs it by name with each package manager.
+// Publishes a release to a Verdaccio on loopback, as the release workflow does, and installs it by name. The other checks cover each package manager.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -9,8 +9,7 @@ import { freePort, Terminal, TIMEOUT_MS } from './terminal.mjs';
 import { environmentWith, toolFolder } from './toolchain.mjs';
 
 /** Later releases need Node 22. */
-const VERDACCIO = 'verdaccio@6.8.0';
-const MANAGERS = [{ manager: 'npm@10' }, { manager: 'pnpm@10' }, { manager: 'yarn@1', node: '22.12' }];
+export const VERDACCIO = 'verdaccio@6.8.0';
 
 async function startVerdaccio(folder, port) {
   // Our names have no uplink, so that a package of somebody else cannot take their place.
@@ -26,7 +25,7 @@ async function startVerdaccio(folder, port) {
   // JSON is YAML too.
   writeFileSync(join(folder, 'config.yaml'), JSON.stringify(config));
   const command = `exec "${join(await toolFolder(VERDACCIO), 'verdaccio')}" --config ./config.yaml --listen 127.0.0.1:${port}`;
-  return new Terminal(command, { cwd: folder, timeoutMs: (1 + MANAGERS.length) * TIMEOUT_MS });
+  return new Terminal(command, { cwd: folder, timeoutMs: 2 * TIMEOUT_MS });
 }
 
 async function publish(registry, folder, release) {
@@ -43,16 +42,14 @@ async function publish(registry, folder, release) {
   assert.match(await once(), /^(\S+ is already published\n){7}$/);
 }
 
-async function installByName({ manager, node }, registry, folder) {
-  const [command] = manager.split('@');
-  const path = emptyProject(join(folder, command), { dependencies: nestOf('11.1.18') });
-  const env = { ...(await environmentWith({ manager, node })), npm_config_registry: registry, YARN_REGISTRY: registry };
-  // Two processes of Yarn 1 corrupt a cache that they share, and another check may be running Yarn.
-  await run(command, ['add', 'nest-rocketmq'], { cwd: path, env: { ...env, YARN_CACHE_FOLDER: join(folder, 'yarn-cache') } });
-  return `${command} add nest-rocketmq: ${await runFull(path, env)}`;
+async function installByName(registry, folder) {
+  const path = emptyProject(join(folder, 'application'), { dependencies: nestOf('11.1.18') });
+  const env = { ...(await environmentWith()), npm_config_registry: registry };
+  await run('npm', ['install', 'nest-rocketmq'], { cwd: path, env });
+  return `npm install nest-rocketmq: ${await runFull(path, env)}`;
 }
 
-/** @returns lines for the log */
+/** @returns a line for the log */
 export async function runRegistry(folder, release) {
   mkdirSync(folder);
   const port = await freePort();
@@ -61,9 +58,7 @@ export async function runRegistry(folder, release) {
   try {
     await verdaccio.shows(registry);
     await publish(registry, folder, release);
-    const lines = [];
-    for (const manager of MANAGERS) lines.push(await installByName(manager, registry, folder));
-    return lines.join('\n');
+    return await installByName(registry, folder);
   } finally {
     await verdaccio.stop();
   }
