@@ -69,7 +69,7 @@ function rowOf(key: string, setting: Setting, ofNamesrv = setting): string {
   return `| \`${key}\` | ${cells.join(' | ')} |`;
 }
 
-it('docs/reference/settings.md lists every setting of both programs once, as their tables describe it', async () => {
+it('docs/reference/settings.md lists every setting of both programs once, as their tables describe it', () => {
   const listed = { broker: [] as string[], namesrv: [] as string[] };
   const made = readFileSync(page, 'utf8').replace(TABLE, (...[, begin, server, ranges, end]: [string, string, string, string, string]) => {
     const table = server === 'the name server' ? namesrv : broker;

@@ -39,7 +39,7 @@ function rows(): string[] {
 }
 
 /** Set UPDATE_DOCS=1 to write the page. */
-it('docs/reference/compat.md lists every request that the route tables refuse or limit', async () => {
+it('docs/reference/compat.md lists every request that the route tables refuse or limit', () => {
   const table = ['| Reason | Support | Requests |', '| --- | --- | --- |', ...rows()].join('\n');
   const text = readFileSync(page, 'utf8');
   const [before, rest = ''] = text.split(BEGIN);
