@@ -2,7 +2,7 @@
 import { fixed, median, table, whole } from './report.mjs';
 
 export const HALVES_APART_MAX = 0.1;
-export const halvesAgree = (halves) => Math.max(...halves) <= (1 + HALVES_APART_MAX) * Math.min(...halves);
+export const halvesAgree = (halves, apartMax = HALVES_APART_MAX) => Math.max(...halves) <= (1 + apartMax) * Math.min(...halves);
 
 const valuesOf = (turns, field) => turns.map((turn) => turn[field]);
 const total = (turns, field) => valuesOf(turns, field).reduce((sum, value) => sum + value, 0);
@@ -33,9 +33,14 @@ export const figureCell = (figure, turns, goal) => printed(withHalves(figure, tu
 export const sumCell = (figures, turns) =>
   `${figureCell(sumOf(figures), turns)}: ${figures.map((figure) => shown(figure(turns))).join(' + ')}`;
 
-export function ratioCell(figure, turns, peerTurns, goal) {
+/** @returns the ratio of the whole run, followed by those of its halves */
+export function ratiosOf(figure, turns, peerTurns) {
   const peers = withHalves(figure, peerTurns);
-  const ratios = withHalves(figure, turns).map((value, at) => value / peers[at]);
+  return withHalves(figure, turns).map((value, at) => value / peers[at]);
+}
+
+export function ratioCell(figure, turns, peerTurns, goal) {
+  const ratios = ratiosOf(figure, turns, peerTurns);
   return printed(ratios) + (halvesAgree(ratios.slice(1)) ? '' : ', unsteady') + verdict(ratios[0], goal);
 }
 

@@ -21,9 +21,9 @@ const [text, flag] = [{ type: 'string' }, { type: 'boolean' }];
 const { values: flags } = parseArgs({
   options: { ...methodFlags, messages: text, starts: text, only: text, broker: text, save: flag, grpcProcess: flag },
 });
-const sizes = flags.quick ? { messages: 200, starts: 1 } : { messages: 4000, starts: 9 };
+const sizes = flags.quick ? { messages: 200, starts: 1 } : { messages: 2500, starts: 9 };
 const options = { ...serverOptions, only: 'apache,ours', ...sizes, ...flags };
-const method = methodOf(flags, { rounds: 12, warmUpTurns: 8 });
+const method = methodOf(flags, { rounds: 24, warmUpTurns: 12 });
 const home = mkdtempSync(join(tmpdir(), 'bench-grpc-'));
 process.on('exit', () => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
 
@@ -105,7 +105,8 @@ const singleTurn = (contestant) => turn(contestant, Math.ceil(options.messages /
 async function measure(contestants) {
   const mainTurn = options.grpcProcess ? crowdedTurn : turn;
   await warmUpAll(contestants, method, mainTurn);
-  const main = await inRotation(contestants, method.rounds, mainTurn);
+  const charted = [rate, perItem('serverUs')].map((figure) => [figure, 'ours', 'apache']);
+  const main = await inRotation(contestants, method.rounds, mainTurn, charted);
   const single = options.grpcProcess ? undefined : await inRotation(contestants, method.fewRounds, singleTurn);
   const crowded = options.grpcProcess ? main : await inRotation(contestants, method.fewRounds, crowdedTurn);
   return [

@@ -26,7 +26,7 @@ const { values: flags } = parseArgs({
     save: { type: 'string' },
   },
 });
-const method = methodOf(flags, { rounds: 12, warmUpTurns: 4 });
+const method = methodOf(flags, { rounds: 16, warmUpTurns: 4 });
 const BACKLOG = flags.quick ? 10_000 : 200_000;
 const names = [...(flags.other === undefined ? [] : ['other']), 'ours', ...flags.peers.split(',').filter(Boolean)];
 requireBuilds(['ours']);
@@ -53,6 +53,7 @@ async function start(name) {
 const parts = {
   backlog: {
     rounds: method.rounds,
+    charted: [[rate, 'ours', 'apache']],
     rowsOf: (turns) => [
       ['Backlog to a push consumer, messages/s', turns, rate, { apache: { least: 1 }, other: NO_SLOWER }],
       ['… broker CPU µs for a message', turns, perItem('brokerUs'), { apache: { most: 0.8 } }],
@@ -91,7 +92,7 @@ async function measure(part, servers) {
   const filled = [];
   for (const server of servers) filled.push({ ...server, pids: [server.broker, ...part.loadPids], read: await part.prepare(server) });
   await warmUpAll(filled, method, turn);
-  return part.rowsOf(await inRotation(filled, part.rounds, turn));
+  return part.rowsOf(await inRotation(filled, part.rounds, turn, part.charted));
 }
 
 const servers = [];

@@ -17,6 +17,7 @@ const headings = new Map([
   ['reads', 'Backlog and filters'],
   ['nest', 'Nest applications'],
   ['chain', 'Chains of transactions'],
+  ['chain-setups', 'Chains at low load and with a distant database'],
   ['pace', 'Pace of listeners'],
   ['backlog', 'Memory of a backlog'],
   ['database', 'Idempotency and outbox'],

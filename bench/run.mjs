@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { argsOf, choosePorts, contestants, requireBuilds, usual } from './contestants.mjs';
+import * as figures from './figures.mjs';
 import { startLoad, startOurLoad } from './load.mjs';
 import { announce, inRotation, methodFlags, methodOf, serverOptions, V8_FLAGS, warmUpAll } from './method.mjs';
 import { cpuSeconds, residentMib, watchMemory } from './processes.mjs';
@@ -32,12 +33,12 @@ const { values: flags } = parseArgs({
   },
 });
 const number = (name, usual, quick) => Number(flags[name] ?? (flags.quick ? quick : usual));
-const method = methodOf(flags, { rounds: 12, warmUpTurns: 4 });
+const method = methodOf(flags, { rounds: 24, warmUpTurns: 8 });
 const options = {
   ...serverOptions,
   other: flags.other,
   data: mkdtempSync(join(flags.data ?? tmpdir(), 'rocketmq-bench-')),
-  seconds: number('seconds', 2, 1),
+  seconds: number('seconds', 1, 1),
   settle: number('settle', 8, 1),
   backlog: number('backlog', 200_000, 5000),
   senders: Number(flags.senders),
@@ -116,10 +117,15 @@ async function pace(pair, perSecond = rate) {
   return measured(pair, ['pace', topic, topic, perSecond, seconds, size]);
 }
 
-async function compare(work, pairs, { rounds, turn, warmUpTurn = turn }) {
+async function compare(work, pairs, { rounds, turn, warmUpTurn = turn, charted = [] }) {
   announce(`measuring ${work}`);
   await warmUpAll(pairs, method, warmUpTurn);
-  results[work] = await inRotation(pairs, rounds, turn);
+  results[work] = await inRotation(
+    pairs,
+    rounds,
+    turn,
+    charted.map((figure) => [figure, 'ours', 'apache']),
+  );
 }
 
 async function compareClients(server) {
@@ -137,8 +143,13 @@ await stop(await start(names.at(-1), 'ASYNC_FLUSH'));
 await withServers('ASYNC_FLUSH', async (servers) => {
   const pairs = underJava(servers);
   for (const pair of pairs) await createNextTopic(pair);
-  await compare('sends', pairs, { rounds: method.rounds, turn: send });
-  await compare('pace', pairs, { rounds: method.rounds, turn: pace, warmUpTurn: (pair) => pace(pair, 8 * rate) });
+  await compare('sends', pairs, { rounds: method.rounds, turn: send, charted: [figures.rate, figures.perItem('serverUs')] });
+  await compare('pace', pairs, {
+    rounds: method.rounds,
+    turn: pace,
+    warmUpTurn: (pair) => pace(pair, 8 * rate),
+    charted: [figures.medianOf('p50')],
+  });
   const ours = servers.find(({ name }) => name === 'ours');
   if (ours !== undefined) await compareClients(ours);
 });

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { argsOf } from '../contestants.mjs';
+import { rate } from '../figures.mjs';
 import { inRotation, methodFlags, methodOf, methodText, V8_FLAGS, warmUpAll } from '../method.mjs';
 import { cpuSeconds, watchMemory } from '../processes.mjs';
 import { save } from '../results.mjs';
@@ -85,7 +86,8 @@ try {
   if (values.other !== undefined) contestants.push(await start('other', otherBuild(resolve(values.other))));
   for (const name of names) contestants.push(await start(name, stacks[name]));
   await warmUpAll(contestants, method, takeTurn);
-  const full = await inRotation(contestants, method.rounds, takeTurn);
+  const charted = ['golevelup', 'bullmq'].map((peer) => [rate, 'rocketmq', peer]);
+  const full = await inRotation(contestants, method.rounds, takeTurn, charted);
   const steady = await inRotation(contestants, method.fewRounds, (one) => takeTurn(one, RATE));
   for (const one of contestants) Object.assign(one, { full: full[one.name], steady: steady[one.name] });
 } finally {

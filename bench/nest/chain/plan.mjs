@@ -30,8 +30,8 @@ const parts = {
     title: 'Chains/s at full load',
     setup: near,
     figure: rate,
-    isInChart: true,
-    usual: ['floor', 'keyed', 'ours', 'graphile-worker', 'batches', 'pg-boss', 'polling'],
+    charted: [[rate, 'ours', 'graphile-worker'], ...BATCH_PEERS.map((peer) => [rate, 'batches', peer])],
+    usual: ['ours', 'graphile-worker', 'batches', 'pg-boss', 'polling'],
     twins: ['ours'],
   },
   time: {
@@ -75,7 +75,7 @@ function withTwin(contestant, clone) {
  * @param changes replace the values of each part's `setup`
  * @returns the chosen parts with their contestants, grouped by their setup
  */
-export function planOf({ parts: partNames = 'rate,time,distant', only, other }, changes) {
+export function planOf({ parts: partNames = 'rate', only, other }, changes) {
   const chosen = partNames.split(',').map((partName) => {
     const part = named(parts, partName);
     const [names, twins = []] = [part.usual, part.twins].map((usual) => only?.split(',') ?? usual);

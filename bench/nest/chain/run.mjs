@@ -28,7 +28,7 @@ function numberOf(name, { min, usual, quick }) {
   return value;
 }
 
-const method = methodOf(values, { rounds: 12, warmUpTurns: 14 });
+const method = methodOf(values, { rounds: 20, warmUpTurns: 14 });
 const chains = numberOf('chains', { min: 1, usual: 600, quick: 40 });
 const execArgv = [...V8_FLAGS, ...argsOf(values['node-args'] ?? '')];
 const changes = {
@@ -70,12 +70,11 @@ async function deployAll(parts, surroundings) {
   return deployments;
 }
 
-function measurePart({ title, contestants, perSecond, isInChart }, deployments) {
+function measurePart({ title, contestants, perSecond, charted }, deployments) {
   announce(`measuring: ${title}`);
   const count = perSecond === undefined ? chains : perSecond * STEADY_TURN_SECONDS;
-  return inRotation(contestants, isInChart ? method.rounds : method.fewRounds, ({ name, isKeyed }) =>
-    measureTurn(deployments.get(name), { count, perSecond, isKeyed }),
-  );
+  const turn = ({ name, isKeyed }) => measureTurn(deployments.get(name), { count, perSecond, isKeyed });
+  return inRotation(contestants, charted === undefined ? method.fewRounds : method.rounds, turn, charted);
 }
 
 /** Measures parts that have the same setup, and can therefore use the same processes. */
