@@ -46,7 +46,7 @@ async function installByName(registry, folder) {
   const path = emptyProject(join(folder, 'application'), { dependencies: nestOf('11.1.18') });
   const env = { ...(await environmentWith()), npm_config_registry: registry };
   await run('npm', ['install', 'nest-rocketmq'], { cwd: path, env });
-  return `npm install nest-rocketmq: ${await runFull(path, env)}`;
+  return `installed by name from a local registry: ${await runFull(path, env)}`;
 }
 
 /** @returns a line for the log */

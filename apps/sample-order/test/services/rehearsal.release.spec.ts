@@ -4,7 +4,6 @@ import { jest } from '@jest/globals';
 import { Logger, type Type } from '@nestjs/common';
 import { rehearse } from 'nest-rocketmq/testing';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
-import { isLong, itInLongSet } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
 import { AppModule } from '../../src/app.module.js';
 import { OrderConfirmationListener } from '../../src/orders/order-confirmation.listener.js';
 import { OrderShippingListener } from '../../src/orders/order-shipping.listener.js';
@@ -17,6 +16,8 @@ import { empty } from '../test-database.js';
 
 const IDEMPOTENT = 'nest-rocketmq:idempotent';
 const TIMEOUT_MS = 900_000;
+/** Trying every fault takes many minutes. */
+const isLong = process.env.TEST_SIZE === 'long';
 
 let postgres: Postgres;
 
@@ -48,13 +49,14 @@ afterEach(() => void jest.restoreAllMocks());
 afterAll(() => postgres.stop());
 
 describe('the rehearsal of the order service', () => {
-  itInLongSet(
-    'passes with every fault while the service is intact',
-    async () => {
-      expect((await rehearseAt()).result).toEqual(expectedResult);
-    },
-    TIMEOUT_MS,
-  );
+  if (isLong)
+    it(
+      'passes with every fault while the service is intact',
+      async () => {
+        expect((await rehearseAt()).result).toEqual(expectedResult);
+      },
+      TIMEOUT_MS,
+    );
 
   it.each<[string, Type]>([
     ['confirm', OrderConfirmationListener],
@@ -77,16 +79,17 @@ describe('the rehearsal of the order service', () => {
     TIMEOUT_MS,
   );
 
-  itInLongSet(
-    'reports a confirmation without its condition on the status',
-    async () => {
-      removeCondition('CONFIRMED');
-      // The payment can overtake the confirmation even without a fault. If it does so in every run, the result is wrong each time.
-      const rehearsal = rehearseAt('OrderConfirmationListener.confirm').then(({ result }) => expect(result).toEqual(expectedResult));
-      await expect(rehearsal).rejects.toThrow(/cancelled|can be refunded only|refund was declined/i);
-    },
-    TIMEOUT_MS,
-  );
+  if (isLong)
+    it(
+      'reports a confirmation without its condition on the status',
+      async () => {
+        removeCondition('CONFIRMED');
+        // The payment can overtake the confirmation even without a fault. If it does so in every run, the result is wrong each time.
+        const rehearsal = rehearseAt('OrderConfirmationListener.confirm').then(({ result }) => expect(result).toEqual(expectedResult));
+        await expect(rehearsal).rejects.toThrow(/cancelled|can be refunded only|refund was declined/i);
+      },
+      TIMEOUT_MS,
+    );
 
   it(
     'reports a cancellation without its condition on the status',
