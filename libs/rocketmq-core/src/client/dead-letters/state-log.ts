@@ -31,15 +31,6 @@ const MARKS_MAX = 10_000;
 const SNAPSHOT_MARKS_PER_RECORD = 8;
 const POLL_MS = 10;
 
-function stateMessage(topic: string, record: StateRecord) {
-  const body = Buffer.from(JSON.stringify(record));
-  return { topic, flag: 0, sysFlag: 0, properties: '', body, reconsumeTimes: 0, maxReconsumeTimes: RECONSUME_TIMES };
-}
-
-/** A record without marks. It changes no state, so its writer needs no lock. */
-export const emptyStateMessage = (group: string) =>
-  stateMessage(retryTopic(progressGroupOf(group)), { queueId: 0, isSnapshot: false, marks: [] });
-
 /** The states of one queue of dead letters, stored as messages at the same broker. A writer must hold the `RedriveLock`. */
 export class StateLog {
   readonly states = new LetterStates(0);
@@ -115,7 +106,17 @@ export class StateLog {
 
   private async append(marks: readonly Mark[], isSnapshot: boolean): Promise<void> {
     const { sender, sendTimeoutMs: timeoutMs } = this.parts;
-    const payload = { ...stateMessage(this.queue.topic, { queueId: this.letters.queue.queueId, isSnapshot, marks }), batch: false };
+    const body = Buffer.from(JSON.stringify({ queueId: this.letters.queue.queueId, isSnapshot, marks } satisfies StateRecord));
+    const payload = {
+      topic: this.queue.topic,
+      flag: 0,
+      sysFlag: 0,
+      properties: '',
+      body,
+      batch: false,
+      reconsumeTimes: 0,
+      maxReconsumeTimes: RECONSUME_TIMES,
+    };
     const { queueOffset } = await sender.send(payload, () => this.queue, { timeoutMs, needsConfirmation: true });
     this.writtenEnd = queueOffset + 1;
     this.recordsSinceSnapshot = isSnapshot ? 1 : this.recordsSinceSnapshot + 1;

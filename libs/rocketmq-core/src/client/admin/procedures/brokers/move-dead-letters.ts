@@ -6,11 +6,12 @@ import {
   printProperties,
   PropertyName,
   RETRY_REASON,
+  retryTopic,
   SendMessage,
 } from '../../../../protocol/index.js';
+import { RECONSUME_TIMES } from '../../../consumer/push/delivery/next-delivery.js';
 import { COMPRESSION_FLAGS, deliveryProperties } from '../../../consumer/push/delivery/redelivery.js';
-import { emptyStateMessage } from '../../../dead-letters/state-log.js';
-import { INNER_PRODUCER_GROUP } from '../../../reserved-names.js';
+import { INNER_PRODUCER_GROUP, progressGroupOf } from '../../../reserved-names.js';
 import type { AdminCallLimits } from '../../admin-call.js';
 import type { BrokerAddress } from '../../cluster-result.js';
 import type { QueueRange } from '../../store-reader.js';
@@ -61,10 +62,14 @@ function batchesOf(range: QueueRange): QueueRange[] {
   return batches;
 }
 
-/** The copies of an earlier run may have had a timeout status. A log is flushed and replicated in order, so any later write confirms them. */
+/**
+ * The copies of an earlier run may have had a timeout status. A log is flushed and replicated in order, so any later write confirms them.
+ * This one is a state record without marks, which changes nothing.
+ */
 async function confirmLog({ call }: BrokerTools, group: string, target: BrokerAddress, limits: AdminCallLimits): Promise<void> {
-  const { body, ...message } = emptyStateMessage(group);
-  const header = { ...HEADER, ...message, bornTimestamp: call.clock.now() };
+  const message = { topic: retryTopic(progressGroupOf(group)), sysFlag: 0, flag: 0, bornTimestamp: call.clock.now(), properties: '' };
+  const header = { ...HEADER, ...message, reconsumeTimes: 0, maxReconsumeTimes: RECONSUME_TIMES };
+  const body = Buffer.from(JSON.stringify({ queueId: 0, isSnapshot: false, marks: [] }));
   await call.broker(target.address, SendMessage, header, { ...limits, body });
 }
 
