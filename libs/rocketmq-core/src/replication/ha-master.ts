@@ -1,6 +1,7 @@
 import { OperationFailed } from '../base/index.js';
 import { formatIp, type HARuntimeInfo } from '../protocol/index.js';
 import { systemNetwork, type ByteStream, type Endpoint, type Listener, type TlsServer } from '../remoting/index.js';
+import { Cooldown } from '../runtime/index.js';
 import { haPortProblem, haTlsServer, isAllowed } from './ha-guard.js';
 import { SlaveLink, type SlaveLinkOptions, type SlaveState } from './slave-link.js';
 
@@ -22,14 +23,15 @@ export class HaMaster {
   /** The open links that have made their request. */
   private fed: readonly SlaveLink[] = [];
   private readonly tls: TlsServer | undefined;
+  private readonly refusalWarnings: Cooldown;
   private listener: Listener | undefined;
   private isStopped = false;
   private wakeDrain: (() => void) | undefined;
-  private refusalLoggedMs = -Infinity;
 
   /** @throws OperationFailed `refused` or `io` when a certificate cannot be used */
   constructor(private readonly options: HaMasterOptions) {
     this.tls = haTlsServer(options);
+    this.refusalWarnings = new Cooldown(options.clock, REFUSAL_LOG_PAUSE_MS);
   }
 
   get slaves(): readonly SlaveState[] {
@@ -119,10 +121,8 @@ export class HaMaster {
   }
 
   private logRefusal(peer: string, reason: string): void {
-    const { clock, logger } = this.options;
-    if (this.isStopped || clock.monotonic() - this.refusalLoggedMs < REFUSAL_LOG_PAUSE_MS) return;
-    this.refusalLoggedMs = clock.monotonic();
-    logger.log('warn', 'a connection to the HA port closed without transferring data', { peer, reason });
+    if (this.isStopped || !this.refusalWarnings.tryStart()) return;
+    this.options.logger.log('warn', 'a connection to the HA port closed without transferring data', { peer, reason });
   }
 
   private reported(link: SlaveLink): void {

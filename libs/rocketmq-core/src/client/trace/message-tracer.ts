@@ -1,6 +1,6 @@
 import { isPromise, messageOf } from '../../base/index.js';
 import { decodeBatchBody, propertyOf, PropertyName, SysFlag, TRACE_TOPIC } from '../../protocol/index.js';
-import { type Clock, type Logger, Loop } from '../../runtime/index.js';
+import { type Clock, Cooldown, type Logger, Loop } from '../../runtime/index.js';
 import { verdictsOf } from '../consumer/push/delivery/verdicts.js';
 import { within } from '../instance/deadline.js';
 import type { BatchListener, BatchResult, ConsumeContext, ReceivedMessage } from '../message-types.js';
@@ -46,14 +46,15 @@ const DEFAULT_REGION = 'DefaultRegion';
 export class MessageTracer implements Tracer {
   private waiting: TraceRecord[] = [];
   private lost = 0;
-  private warnedAtMs = -Infinity;
   private ended: Promise<void> | undefined;
   private readonly topic: string;
   private readonly loop: Loop;
+  private readonly warnings: Cooldown;
 
   constructor(private readonly parts: MessageTracerParts) {
     const { topic = TRACE_TOPIC, clock, logger } = parts;
     this.topic = topic;
+    this.warnings = new Cooldown(clock, WARNING_MS);
     this.loop = new Loop({ name: 'message tracing', clock, logger, periodMs: PERIOD_MS, run: () => this.write() });
     this.loop.start();
   }
@@ -199,9 +200,7 @@ export class MessageTracer implements Tracer {
 
   private lose(count: number, error: unknown): void {
     this.lost += count;
-    const nowMs = this.parts.clock.monotonic();
-    if (this.lost === 0 || nowMs - this.warnedAtMs < WARNING_MS) return;
-    this.warnedAtMs = nowMs;
+    if (this.lost === 0 || !this.warnings.tryStart()) return;
     this.parts.logger.log('warn', 'message traces were lost', { topic: this.topic, records: this.lost, error: messageOf(error) });
     this.lost = 0;
   }
