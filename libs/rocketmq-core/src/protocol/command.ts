@@ -1,6 +1,7 @@
 import { assert, RequestRejected, SAFE_MAX, SAFE_MIN, saturate } from '../base/index.js';
 import { accessRuleOf, type AccessOptions, type AccessRule, type ResourceMark } from './access-rule.js';
 import { subscriptionVersionMs } from './dialects.js';
+import type { FrameHeader } from './frame-header.js';
 import { quoted } from './json-quote.js';
 import { writeNumber, writePlainText } from './plain-bytes.js';
 import { ResponseCode } from './response-codes.js';
@@ -157,6 +158,8 @@ export interface Command<Q extends Fields = Fields, R extends Fields = Fields> {
   readonly naming: Naming;
   /** Apache's handler throws on a language that its release does not know. */
   readonly needsKnownLanguage?: boolean | undefined;
+  /** Whether this client would mistake the error for a result. It then gets no response, because it handles a timeout correctly. */
+  readonly misreadsError?: ((client: Pick<FrameHeader, 'language' | 'version'>, responseCode: number) => boolean) | undefined;
   readonly request: Q;
   readonly response: R;
   /** Reads the same header as `requestRows`, but faster. @returns undefined when it cannot read the header */
@@ -175,6 +178,7 @@ interface CommandRow<Q extends Fields, R extends Fields> {
   name: string;
   naming?: Naming;
   needsKnownLanguage?: boolean;
+  misreadsError?: Command['misreadsError'];
   request: Q;
   response: R;
   readRequest?: (ext: ScannedExt) => Received<NoInfer<Q>> | undefined;
@@ -186,12 +190,25 @@ export function defineCommand<const Q extends Fields, const R extends Fields>(ro
 export function defineCommand<const Q extends Fields, const R extends Fields>(
   row: CommandRow<Q, R> & ({ access: Access } | AccessOptions),
 ): Command<Q, R> {
-  const { code, name, naming = 'long', needsKnownLanguage, request, response, readRequest } = row;
+  const { code, name, naming = 'long', needsKnownLanguage, misreadsError, request, response, readRequest } = row;
   const accessRule = 'actions' in row ? accessRuleOf(row, request) : undefined;
   const access = 'access' in row ? row.access : accessOf(row.actions);
   const requestRows = rowsOf(request, naming);
   const responseRows = rowsOf(response, 'long');
-  return { code, name, access, accessRule, naming, needsKnownLanguage, request, response, readRequest, requestRows, responseRows };
+  return {
+    code,
+    name,
+    access,
+    accessRule,
+    naming,
+    needsKnownLanguage,
+    misreadsError,
+    request,
+    response,
+    readRequest,
+    requestRows,
+    responseRows,
+  };
 }
 
 function accessOf(actions: AccessOptions['actions']): Access {

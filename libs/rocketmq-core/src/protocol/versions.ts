@@ -48,6 +48,8 @@ export const VersionGate = {
   TIMERS: 413,
   /** Before this one, no broker knows the boundaryType of SEARCH_OFFSET_BY_TIMESTAMP. */
   SEARCH_BOUNDARY: 413,
+  /** A Java consumer distinguishes a failed QUERY_CONSUMER_OFFSET from a group that has no offset. */
+  OFFSET_QUERY_ERRORS: 413,
   /** A broker takes batch acknowledgements, attempt ids and a POP without bornTime. */
   POP_CONSUMERS: 439,
   /** GO_AWAY is sent only to clients above this one. */

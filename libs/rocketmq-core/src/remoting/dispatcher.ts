@@ -8,7 +8,6 @@ import {
   type Frame,
   FrameFlag,
   languageFor,
-  RequestCode,
   ResponseCode,
   ScannedExt,
   VERSION,
@@ -24,8 +23,6 @@ import type { Request, Route } from './ports.js';
 import type { Reply } from './reply.js';
 
 const NO_EXT: ReadonlyMap<string, string> = new Map();
-/** The MQVersion ordinal of that release. */
-const V5_0_0 = 413;
 const REMARK_LENGTH_MAX = 1024;
 const UNEXPECTED = 'the request failed; see the log of the process that handled it';
 
@@ -126,18 +123,6 @@ interface Target {
 function extOf({ header, ext }: Reply, command: Command | undefined): ReadonlyMap<string, string> | undefined {
   if (command === undefined || header === undefined) return ext;
   return ext === undefined ? encodeAnswer(command, header) : new Map([...encodeAnswer(command, header), ...ext]);
-}
-
-/** Some clients mistake an error response for a result, and then skip messages. They handle a timeout correctly, so they get no response. */
-function needsResponse({ flag, code, language, version }: Frame, responseCode: number): boolean {
-  if ((flag & FrameFlag.ONEWAY) !== 0) return false;
-  if (responseCode === ResponseCode.SUCCESS) return true;
-  // rocketmq-client-go 2.1.2 treats every response as a success, and commits its offset past the message (`sendMessageBack`).
-  if (code === RequestCode.CONSUMER_SEND_MSG_BACK) return language !== 'GO';
-  // Java 4.x concludes from every error that the group has no offset, and starts as a new group does (RemoteBrokerOffsetStore.readOffset).
-  if (code === RequestCode.QUERY_CONSUMER_OFFSET && language === 'JAVA' && version < V5_0_0)
-    return responseCode === ResponseCode.QUERY_NOT_FOUND;
-  return true;
 }
 
 /** Finds the handler of a request and sends its reply. Only this class turns errors into responses. */
@@ -260,9 +245,15 @@ export class Dispatcher implements RequestSink {
     return { code: ResponseCode.SYSTEM_ERROR, remark: UNEXPECTED };
   }
 
+  private needsResponse(frame: Frame, responseCode: number): boolean {
+    if ((frame.flag & FrameFlag.ONEWAY) !== 0) return false;
+    if (responseCode === ResponseCode.SUCCESS) return true;
+    return this.targets.get(frame.code)?.route.command.misreadsError?.(frame, responseCode) !== true;
+  }
+
   private respond(frame: Frame, connection: Connection, target: Target, reply: Reply): void {
     const { command } = target.route;
-    if (!needsResponse(frame, reply.code) || connection.closed) return reply.release?.();
+    if (!this.needsResponse(frame, reply.code) || connection.closed) return reply.release?.();
     try {
       const printer = this.printerFor(frame, target);
       const size = this.print(printer, frame.opaque, reply, command);
@@ -288,7 +279,7 @@ export class Dispatcher implements RequestSink {
 
   private refuse(frame: Frame, connection: Connection, code: number, remark: string): void {
     this.noteRefusal(frame, connection, { code, remark });
-    if (!needsResponse(frame, code) || connection.closed) return;
+    if (!this.needsResponse(frame, code) || connection.closed) return;
     connection.push(this.encode(frame, { code, remark }, undefined));
   }
 

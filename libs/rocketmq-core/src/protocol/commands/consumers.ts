@@ -3,6 +3,8 @@ import { decodeCheckClientRequestBody, decodeHeartbeatData } from '../bodies/hea
 import { decodeLockBatchRequestBody, decodeUnlockBatchRequestBody, type LockBatchRequestBody } from '../bodies/queue-locks.js';
 import { boolean, defineCommand, group, groups, int, offset, optional, required, string, time, topic, topics } from '../command.js';
 import { RequestCode } from '../request-codes.js';
+import { ResponseCode } from '../response-codes.js';
+import { VersionGate } from '../versions.js';
 import { rpcFields, topicFields } from './inherited-fields.js';
 
 export const HeartBeat = defineCommand({
@@ -75,6 +77,9 @@ export const QueryConsumerOffset = defineCommand({
   code: RequestCode.QUERY_CONSUMER_OFFSET,
   name: 'QUERY_CONSUMER_OFFSET',
   actions: ['Sub', 'Get'],
+  // Java 4.x concludes from every error that the group has no offset, and starts as a new group does (RemoteBrokerOffsetStore.readOffset).
+  misreadsError: ({ language, version }, code) =>
+    language === 'JAVA' && version < VersionGate.OFFSET_QUERY_ERRORS && code !== ResponseCode.QUERY_NOT_FOUND,
   request: {
     consumerGroup: required(group),
     topic: required(topic),
