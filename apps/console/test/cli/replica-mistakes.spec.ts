@@ -1,3 +1,5 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { ReplicaBed } from '../../../../libs/rocketmq-core/test/failover/replica-bed.js';
 import { until } from '../../../../libs/rocketmq-core/test/failover/set-watch.js';
 import { jsonRows, runLine } from './terminal.js';
@@ -51,6 +53,23 @@ describe("an operator's mistake in a replica set", () => {
 
   it('is not assumed when a slave lacks only expired messages', async () => {
     expect(await addLateSlave(0)).toMatchObject({ problems: [], election: { code: 0 } });
+  });
+
+  it('is not assumed when a single broker that has deleted its first segment joins an empty set', async () => {
+    const single = await bed.single('old', {});
+    await bed.watch.createTopic('orders');
+    for (const letter of 'abc') await bed.watch.send('orders', letter.repeat(3000));
+    await single.stop(0);
+    rmSync(join(bed.store('old'), 'commitlog', '0'.repeat(20)));
+    await bed.replica('a');
+    await bed.watch.inSync(1);
+    const old = await bed.replica('old');
+    await until(
+      'the former single broker is the master',
+      () => bed.watch.state(),
+      ({ masterAddress }) => masterAddress === old.address,
+    );
+    expect(await bed.watch.inSync(2)).toMatchObject({ masterAddress: old.address });
   });
 
   it('causes a warning when a member starts as a single broker', async () => {

@@ -94,7 +94,7 @@ export const setRequests = [
     const { before, after } = await coordinator.change(brokerName, (set, liveness) => {
       if (header.designateElect !== true) return elect(known(set, header, UNREGISTERED), liveness);
       const brokerId = need(header, 'brokerId');
-      const next = designate(known(set, header, UNREGISTERED), brokerId, liveness);
+      const next = designate(known(set, header, UNREGISTERED), brokerId, liveness, header.takeover);
       if (!liveness.logs.has(brokerId)) heartbeats.expect({ brokerName, brokerId }, undefined, clock.monotonic());
       return next;
     });

@@ -151,6 +151,11 @@ export class ControllerClient {
     return this.election(brokerId, true);
   }
 
+  /** Asks that the only member with messages replaces the empty master. @returns whether it was elected */
+  takeOver(brokerId: number): Promise<boolean> {
+    return this.election(brokerId, true, { takeover: true });
+  }
+
   /** Never rejects. @returns the new set, or `failed`, after which the change may still take effect */
   async alter(masterBrokerId: number, masterEpoch: number, proposal: SyncStateSet): Promise<SyncStateSet | 'failed'> {
     try {
@@ -170,8 +175,8 @@ export class ControllerClient {
     }
   }
 
-  private async election(brokerId: number, designateElect: boolean, incomplete?: IncompleteLog): Promise<boolean> {
-    const { code } = await this.call(ControllerElectMaster, { ...this.stamped(), brokerId, designateElect, ...incomplete });
+  private async election(brokerId: number, designateElect: boolean, extensions?: IncompleteLog | { takeover: true }): Promise<boolean> {
+    const { code } = await this.call(ControllerElectMaster, { ...this.stamped(), brokerId, designateElect, ...extensions });
     return code === ResponseCode.SUCCESS;
   }
 

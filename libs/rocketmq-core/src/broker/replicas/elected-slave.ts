@@ -7,7 +7,7 @@ import type { ControllerClient } from './controller-client.js';
 export interface ElectedSlaveOptions {
   readonly epochs: EpochFile;
   readonly tableGate: TableGate;
-  readonly controller: Pick<ControllerClient, 'designate'>;
+  readonly controller: Pick<ControllerClient, 'takeOver'>;
   readonly masterEpoch: () => number;
   /** Called whenever the slave connects to a master. */
   readonly onHandshake: () => void;
@@ -80,7 +80,7 @@ export class ElectedSlave implements SlaveLink {
     await asEmptySlave({ ...this.parts, haAddress, brokerId: config.brokerId, signal }, async () => {
       const leftMs = countdown(clock, TAKE_OVER_MS);
       do await sleep(clock, TAKE_OVER_PAUSE_MS, signal);
-      while (leftMs() > 0 && !(await this.options.controller.designate(config.brokerId)));
+      while (leftMs() > 0 && !(await this.options.controller.takeOver(config.brokerId)));
     });
   }
 }

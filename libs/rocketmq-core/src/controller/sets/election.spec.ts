@@ -235,10 +235,10 @@ describe('a replica that lacks the start of the log', () => {
     expect(elect(vacant, heard({ 3: whole }, 60_200, table).of('b', 60_200)).masterId).toBe(3);
   });
 
-  it('may take over from a master whose log is empty, unless it has copied from that master', () => {
-    const empty = { ...whole, epoch: 0, maxOffset: 0 };
-    expect(designate(running, 2, only({ 1: empty, 2: { ...late, epoch: 0 } })).masterId).toBe(2);
-    expect(() => designate(running, 2, only({ 1: empty, 2: { ...late, epoch: running.masterEpoch } }))).toThrow('which broker 1 still has');
+  it('replaces a master that has reported an empty log only in a takeover, because that report may be out of date', () => {
+    const liveness = only({ 1: { ...whole, epoch: 0, maxOffset: 0 }, 2: late });
+    expect(designate(running, 2, liveness, true).masterId).toBe(2);
+    expect(() => designate(running, 2, liveness)).toThrow('which broker 1 still has');
   });
 
   it.each([1, undefined])('is refused to an operator while the master is %s', (masterId) => {

@@ -27,13 +27,6 @@ const missingBefore = (log: LogEnd | undefined): number => (log?.startsLate === 
 /** How many of those bytes another log has. */
 const gapOf = (log: LogEnd, other: LogEnd): number => Math.max(0, missingBefore(log) - (other.minOffset ?? 0));
 
-/**
- * An empty log starts at 0, but its master must give way to the store of a single broker. A master also seems empty while its heartbeat is out of
- * date. Its slave then reports either the current epoch or no messages.
- */
-const bringsFirstMessages = (log: LogEnd | undefined, master: LogEnd, masterEpoch: number): boolean =>
-  master.maxOffset === 0 && log !== undefined && log.epoch !== masterEpoch && log.maxOffset > missingBefore(log);
-
 /** A log with a later epoch shows that the controllers were restored from a backup. Its replica ignores their old epoch, so it needs a new one. */
 function hasMaster({ masterId, masterEpoch }: ReplicaSet, liveness: Liveness): boolean {
   return masterId !== undefined && !liveness.isDead(masterId) && (liveness.alive.get(masterId)?.epoch ?? 0) <= masterEpoch;
@@ -41,20 +34,18 @@ function hasMaster({ masterId, masterEpoch }: ReplicaSet, liveness: Liveness): b
 
 /**
  * The choice of an operator. In a set without a master the replica may be silent: after a power cut it sends no heartbeats until it is chosen.
+ * @param isTakeover the store of a single broker replaces an empty master, whose log starts at 0 without having any older messages
  * @throws RequestRejected
  */
-export function designate(set: ReplicaSet, brokerId: number, liveness: Liveness): ReplicaSet {
+export function designate(set: ReplicaSet, brokerId: number, liveness: Liveness, isTakeover = false): ReplicaSet {
   const refused = (reason: string) => new RequestRejected(ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, `broker ${brokerId} ${reason}`);
   if (!set.replicas.has(brokerId)) throw refused('is not registered');
   if (set.syncStateSet.length > 0 && !set.syncStateSet.includes(brokerId))
     throw refused(`may be missing acknowledged messages: the sync-state set contains only ${set.syncStateSet.join(', ')}`);
   if (set.masterId !== undefined && !liveness.alive.has(brokerId)) throw refused('is not sending heartbeats');
-  const own = liveness.logs.get(brokerId);
-  const start = missingBefore(own);
+  const start = isTakeover ? 0 : missingBefore(liveness.logs.get(brokerId));
   const alternatives = set.masterId === undefined ? completeOf(set, liveness) : [set.masterId];
-  const hasMore = (log: LogEnd | undefined) =>
-    log !== undefined && (log.minOffset ?? Infinity) < start && !bringsFirstMessages(own, log, set.masterEpoch);
-  const fuller = alternatives.find((id) => hasMore(liveness.alive.get(id)));
+  const fuller = alternatives.find((id) => (liveness.alive.get(id)?.minOffset ?? Infinity) < start);
   if (fuller !== undefined)
     throw refused(
       `lacks the messages before offset ${start}, which broker ${fuller} still has: restart it with an empty store and without syncFromLastFile`,

@@ -120,6 +120,8 @@ export const ControllerElectMaster = defineCommand({
     // As in a heartbeat.
     minOffset: optional(offset),
     startsLate: optional(boolean),
+    // Another extension: the designated replica brings the first messages into an empty set.
+    takeover: optional(boolean),
   },
   response: { masterBrokerId: optional(id), masterAddress: optional(string), masterEpoch: optional(int), syncStateSetEpoch: optional(int) },
 });
