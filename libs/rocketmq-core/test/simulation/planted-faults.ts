@@ -1,9 +1,11 @@
 import { InheritedLocks } from '../../src/broker/clients/inherited-locks.js';
 import { TimerDequeue } from '../../src/broker/delay/timer-dequeue.js';
 import { TimerEnqueue } from '../../src/broker/delay/timer-enqueue.js';
+import { TimerLoop } from '../../src/broker/delay/timer-loop.js';
 import { GroupPositions } from '../../src/broker/pulling/group-positions.js';
 import { BootFile } from '../../src/broker/replicas/boot-file.js';
 import { LockCopy } from '../../src/broker/replicas/lock-copy.js';
+import { LogStartReader } from '../../src/broker/replicas/log-start.js';
 import { InSyncTracker } from '../../src/broker/replicas/in-sync-tracker.js';
 import { MasterRole } from '../../src/broker/roles/master-role.js';
 import { TableCopyLoop } from '../../src/broker/roles/sync/table-copy-loop.js';
@@ -20,6 +22,7 @@ import { QueueStarts, type QueueStart } from '../../src/store/replica/queue-star
 import { OwedGuard } from '../../src/store/retention/owed-guard.js';
 import { RetentionLoop } from '../../src/store/retention/retention-loop.js';
 import { StoreParts } from '../../src/store/store-parts.js';
+import { TimerFiles } from '../../src/store/timer/timer-files.js';
 import { ailmentOf } from './ailments.js';
 import { patch } from './patch.js';
 import { ailmentNeededBy, plantedHealthFaults } from './planted-health-faults.js';
@@ -165,6 +168,17 @@ export const plantedFaults = {
   ...plantedLockFaults,
   ...plantedPopFaults,
   ...plantedHealthFaults,
+  'a timer wheel is trusted although it was copied before its checkpoint': () => patch(TimerFiles, () => ({ fitsCheckpoint: () => true })),
+  'a replica does not report that it lacks the start of the log': () =>
+    patch(LogStartReader, () => ({ read: () => ({ minOffset: 0, startsLate: false }) })),
+  'the timer skips the ticks over which the clock has jumped': () =>
+    patch(TimerLoop, (original) => ({
+      followClock() {
+        const originMs = this['originMs'];
+        original['followClock'].call(this);
+        if (this['originMs'] > originMs + 1000) this['dequeue'].readTimeMs = this['writeTimeMs'];
+      },
+    })),
 } satisfies Record<string, () => () => void>;
 
 export type PlantedFault = keyof typeof plantedFaults;
@@ -181,6 +195,9 @@ const profilesNeededBy: Partial<Record<PlantedFault, readonly Profile[]>> = {
   'a consumer keeps its offset in a deleted topic': ['aging'],
   'retention deletes unconfirmed records': ['expiring'],
   'retention deletes a timer message that waits': ['owing'],
+  'a timer wheel is trusted although it was copied before its checkpoint': ['deferring'],
+  'a replica does not report that it lacks the start of the log': ['plain'],
+  'the timer skips the ticks over which the clock has jumped': ['deferring'],
 };
 
 /** A search for a fault leaves out the seeds whose clients cannot meet it. */
