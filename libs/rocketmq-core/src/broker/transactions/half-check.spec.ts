@@ -57,6 +57,22 @@ describe('the check of half messages', () => {
     },
   );
 
+  it('checks the transactions from before and after the clock is set back', async () => {
+    await open();
+    fixture.connect();
+    fixture.clock.jump(3_600_000);
+    await fixture.half('before');
+    const running = await fixture.half('running');
+    fixture.clock.jump(-3_600_000);
+    await fixture.half('after');
+    await rounds(1);
+    expect(asked()).toEqual(['after']);
+    await fixture.end(running, 'commit');
+    await rounds(1);
+    expect(new Set(asked())).toEqual(new Set(['before', 'after']));
+    expect(await fixture.visible()).toEqual(['running']);
+  });
+
   it('sends the producer the original message with the offsets of the newest copy', async () => {
     await open();
     fixture.connect();
