@@ -1,5 +1,7 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { deferred } from '../../src/base/index.js';
+import { createBroker } from '../../src/broker/index.js';
+import { NameServer } from '../../src/namesrv/index.js';
 import { encodeFrame, type Frame, GetBrokerRuntimeInfo, RegisterBroker, UnregisterBroker } from '../../src/protocol/index.js';
 import { RemotingServer, route } from '../../src/remoting/index.js';
 import { silentLogger } from '../../src/runtime/index.js';
@@ -91,5 +93,27 @@ describe('the stop of a broker', () => {
       await expect(start(100)).rejects.toThrow('timerPrecisionMs=1000');
       expect(clock.timerCount).toBe(0);
     });
+  });
+});
+
+describe('a stop during the start', () => {
+  it.each([
+    ['a new replica', {}],
+    ['a known replica', { brokerIdentity: 'DefaultCluster#b#1' }],
+    ['a replica that is moving its damaged store aside', { brokerIdentity: 'DefaultCluster#b#1', movingAside: 'aside-1' }],
+  ])('leaves nothing of %s running', async (_, contents: Record<string, string>) => {
+    for (const [name, text] of Object.entries(contents)) writeFileSync(`${fixture.root}/${name}`, text);
+    const controllerAddr = (await silentNameServer()).address;
+    const { timerCount } = clock;
+    const place = { brokerName: 'b', listenPort: 0, haListenPort: 0, storePathRootDir: fixture.root, mappedFileSizeCommitLog: 65_536 };
+    const replica = createBroker({ clock, config: { ...place, enableControllerMode: true, controllerAddr } });
+    await clock.until(Promise.all([replica.start(), replica.stop(0)]));
+    expect([replica.health().status, clock.timerCount]).toEqual(['down', timerCount]);
+  });
+
+  it('leaves nothing of a name server running', async () => {
+    const nameServer = new NameServer({ clock, config: { listenPort: 0 } });
+    await clock.until(Promise.all([nameServer.start(), nameServer.stop(0)]));
+    expect(clock.timerCount).toBe(0);
   });
 });

@@ -175,6 +175,8 @@ export class Replica {
     const isPlanned = handsOver && this.failure === undefined && host.broker.health().status === 'up';
     const isFollowing = isPlanned && host.slave?.status.isConnected === true;
     host.keepRole();
+    // A running start may still create a broker. Leaving ends its requests to the controllers.
+    if (!this.isRunning) await Promise.allSettled([this.leave(), this.starting]);
     if (isPlanned && host.master?.canHandOver === true) await this.handOver(host.master, deadlineMs);
     await host.stop(leftMs());
     await (isFollowing ? this.leaveWhenRemoved(Math.min(PEER_WAIT_MS, leftMs())) : this.leave());
