@@ -10,6 +10,7 @@ import {
 } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Cluster, Inbox } from './cluster.js';
+import { SimulatedCluster } from './simulated-cluster.js';
 
 const bodyOf = ({ message }: DeadLetter) => message.body.toString();
 const numbered = (count: number) => Array.from({ length: count }, (_, at) => `m${at}`);
@@ -344,4 +345,19 @@ describe('dead letters', () => {
       expect(isInvalidInput(error)).toBe(true);
     }
   });
+});
+
+it('refuses a redrive to an ordered group whose first member is frozen', async () => {
+  const cluster = await SimulatedCluster.start(1);
+  const { scheduler } = cluster;
+  try {
+    const [first, second] = [cluster.service(), cluster.service()];
+    for (const member of [first, second]) await scheduler.until(member.consume({ orderly: true, onMessage: () => ({ deadLetter: true }) }));
+    await cluster.send(1);
+    await scheduler.advance(10_000);
+    first.clock.pause();
+    await expect(scheduler.until(second.client.deadLetters().redrive('billing'))).rejects.toMatchObject({ field: 'to' });
+  } finally {
+    cluster.stop();
+  }
 });
