@@ -303,7 +303,8 @@ export class Broker {
   }
 
   private async takeOverPositions(): Promise<void> {
-    const { config, positions, tables, runtime } = this.parts;
+    const { config, positions, tables, runtime, displacement } = this.parts;
+    if (isMaster(config)) displacement.load();
     // The saver logs a failure. A broker with a full disk must still start, so that its messages can be consumed.
     if (isMaster(config) && positions.takeOver(runtime.clock.now())) await tables.offsetSaver.save().catch(() => undefined);
   }

@@ -14,9 +14,13 @@ interface Master extends BrokerKey, MasterClaim {
   readonly epoch: number;
   /** False for Apache's brokers and those before 0.9.0, whose `bootTimestamp` is the time of their first registration. */
   readonly hasClaim: boolean;
+  /** The last other address that has had the name. */
+  readonly formerAddress?: string | undefined;
 }
 
-export type Admission = (RegistrationOutcome & { readonly claim?: MasterClaim }) | { readonly kind: 'duplicate'; readonly reason: string };
+export type Admission =
+  | (RegistrationOutcome & { readonly claim?: MasterClaim; readonly isRegained?: boolean })
+  | { readonly kind: 'duplicate'; readonly reason: string };
 
 export interface MasterArbiterOptions {
   readonly registry: BrokerRegistry;
@@ -123,8 +127,9 @@ export class MasterArbiter {
     const master = isSameProcess(last, applicant)
       ? { ...applicant, term: Math.max(applicant.term, last.term, FIRST_TERM), bootTimestamp: last.bootTimestamp }
       : { ...applicant, term: Math.max(applicant.term, last.term + 1) };
-    this.masters.set(master.brokerName, master);
-    return { ...outcome, ...(master.hasClaim && { claim: master }) };
+    const formerAddress = last.address === master.address ? last.formerAddress : last.address;
+    this.masters.set(master.brokerName, { ...master, formerAddress });
+    return { ...outcome, ...(master.hasClaim && { claim: master, isRegained: last.formerAddress === master.address }) };
   }
 
   private refuse({ cluster, address, brokerName, peer }: Master, holder: Master): Admission {

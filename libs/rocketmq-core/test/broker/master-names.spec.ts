@@ -1,5 +1,6 @@
 import { Broker, type BrokerConfig } from '../../src/broker/index.js';
 import { registrationBody } from '../../src/broker/registration/register-loop.js';
+import { ClientInstance } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import {
   decodeClusterInfo,
@@ -31,9 +32,8 @@ let network: MemoryNetwork;
 let client: RemotingClient;
 let restartNameServer: () => Promise<unknown>;
 
-function processOn(host: string) {
+function processOn(host: string, files = new MemoryFileSystem()) {
   const clock = new SimulatedProcess(scheduler);
-  const files = new MemoryFileSystem();
   files.latency = () => new Promise((resolve) => clock.after(0, resolve));
   return { clock, files, random: network.random, logger: silentLogger, network: network.attach(host, clock) };
 }
@@ -44,15 +44,15 @@ async function startNameServer(host: string): Promise<SimulatedProcess> {
   return runtime.clock;
 }
 
-function newBroker(host: string, more: Partial<BrokerConfig> = {}) {
-  const runtime = processOn(host);
+function newBroker(host: string, more: Partial<BrokerConfig> = {}, files?: MemoryFileSystem) {
+  const runtime = processOn(host, files);
   const small = { mappedFileSizeCommitLog: 65_536, maxHashSlotNum: 16, maxIndexNum: 64, timerWheelEnable: false, scrubBytesPerSecond: 0 };
   const place = { bindAddress: host, allowAnonymous: true, brokerName: 'b', storePathRootDir: '/store' };
   return { ...runtime, broker: new Broker({ ...runtime, config: { ...small, ...place, namesrvAddr: NAME_SERVERS.join(';'), ...more } }) };
 }
 
-async function startBroker(host: string, more?: Partial<BrokerConfig>) {
-  const started = newBroker(host, more);
+async function startBroker(host: string, more?: Partial<BrokerConfig>, files?: MemoryFileSystem) {
+  const started = newBroker(host, more, files);
   await scheduler.until(started.broker.start());
   return started;
 }
@@ -240,6 +240,63 @@ describe('a successor', () => {
     await startBroker(A, heir);
     await startBroker(B);
     expect(await masters()).toEqual([B, B]);
+  });
+});
+
+describe('a master whose name was used by a broker with an empty store', () => {
+  async function startClient(): Promise<ClientInstance> {
+    const options = { namesrvAddr: NAME_SERVERS.join(';'), clientIP: CLIENT, pollNameServerIntervalMs: 1000 };
+    const instance = new ClientInstance({ ...processOn(CLIENT), ...options });
+    await instance.start();
+    return instance;
+  }
+
+  async function send(prefix: string, length: number): Promise<string[]> {
+    const sender = await startClient();
+    await sender.admin().topics.createOrUpdate({ topic: 'T', readQueueNums: 1, writeQueueNums: 1 }, 'all');
+    const producer = sender.producer({ group: 'P' });
+    await producer.start();
+    const bodies = Array.from({ length }, (_, at) => `${prefix} ${at}`);
+    for (const body of bodies) await producer.send({ topic: 'T', body });
+    await sender.shutdown(1000);
+    return bodies;
+  }
+
+  async function consume(received: string[]): Promise<ClientInstance> {
+    const instance = await startClient();
+    const onMessage = ({ body }: { body: Buffer }) => void received.push(body.toString());
+    await instance.pushConsumer({ group: 'G', subscriptions: new Map([['T', '*']]), onMessage }).start();
+    return instance;
+  }
+
+  it.each([
+    ['at its old address', A, false],
+    ['at a new address after a refusal', '10.0.0.3', true],
+  ])('delivers its whole backlog when it returns %s', async (_, host, isRefused) => {
+    const received: string[] = [];
+    const { broker, files } = await startBroker(A);
+    const early = await scheduler.until(send('early', 2));
+    const firstConsumer = await scheduler.until(consume(received));
+    await scheduler.advance(1000);
+    await scheduler.until(firstConsumer.shutdown(1000));
+    const backlog = await scheduler.until(send('backlog', 8));
+    await scheduler.until(broker.stop(1000));
+
+    const stray = await startBroker(B);
+    const diverted = await scheduler.until(send('diverted', 6));
+    const consumer = await scheduler.until(consume(received));
+    await scheduler.advance(1000);
+    const refused = isRefused ? (await startBroker(host, {}, files)).broker : undefined;
+    await scheduler.until(stray.broker.stop(1000));
+    await scheduler.advance(6000);
+    expect(refused?.readiness()).toEqual(refused && refusedFor(B));
+    if (refused !== undefined) await scheduler.until(refused.stop(1000));
+
+    await startBroker(host, {}, files);
+    await scheduler.advance(30_000);
+    await scheduler.until(consumer.shutdown(1000));
+    expect(received).toEqual([...early, ...diverted, ...backlog]);
+    expect(files.existsSync('/store/displaced')).toBe(false);
   });
 });
 

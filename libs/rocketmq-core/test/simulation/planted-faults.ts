@@ -157,7 +157,7 @@ export const plantedFaults = {
     return () => restores.forEach((restore) => restore());
   },
   'a consumer keeps its offset in a deleted topic': () =>
-    patch(GroupPositions, () => ({ hasMissedDeletion: () => false, isRecreated: () => false })),
+    patch(GroupPositions, () => ({ hasMissedDeletion: () => false, hasPredecessor: () => false })),
   'retention deletes unconfirmed records': () =>
     patch(RetentionLoop, () => ({
       mayDropFirst() {

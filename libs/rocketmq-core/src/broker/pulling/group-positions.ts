@@ -14,6 +14,8 @@ export interface GroupPositionsOptions {
   readonly consumers: Pick<ConsumerTable, 'find'>;
   /** Whether consumers are taken to have read from a slave what this broker has not sent them. */
   readonly hasSlaveReaders: () => boolean;
+  /** Whether another master has used this broker's name. */
+  readonly displacement?: { readonly hasOccurred: boolean };
   readonly logger: Logger;
 }
 
@@ -71,7 +73,7 @@ export class GroupPositions {
   correctPull(peer: Peer, position: QueuePosition, queueOffset: number): number | undefined {
     this.takeBackCommit(peer, position);
     if (this.isStale(peer, position, queueOffset)) return this.resumeOffset(position);
-    if (this.isRecreated(position)) this.readerOf(peer, position).hasAcceptedPull = true;
+    if (this.hasPredecessor(position)) this.readerOf(peer, position).hasAcceptedPull = true;
     if (this.hasMissedDeletion(peer, position)) this.readerOf(peer, position).hasMissedDeletion = false;
     if (this.inheritedEnds.size > 0) this.inheritedEnds.delete(keyOf(position));
     return undefined;
@@ -88,7 +90,7 @@ export class GroupPositions {
 
   /** A consumer has learnt that its group has no offset. It may then start anywhere in the queue. */
   noteStart(position: QueuePosition): void {
-    if (this.isRecreated(position) && this.options.consumers.find(position.group) !== undefined) this.starting.add(keyOf(position));
+    if (this.hasPredecessor(position) && this.options.consumers.find(position.group) !== undefined) this.starting.add(keyOf(position));
   }
 
   private findReader(peer: Peer, position: QueuePosition): Reader | undefined {
@@ -141,15 +143,16 @@ export class GroupPositions {
 
   /** Whether the connection may bring an offset from before a deletion of the topic, which it has not seen. */
   private isUnchecked(peer: Peer, position: QueuePosition): boolean {
-    if (!this.isRecreated(position) || this.findReader(peer, position)?.hasAcceptedPull === true) return false;
+    if (!this.hasPredecessor(position) || this.findReader(peer, position)?.hasAcceptedPull === true) return false;
     const committed = this.options.offsets.query(position);
     if (committed < 0) return !this.starting.has(keyOf(position));
     // A consumer that its master sends to a slave is always ahead of the offset there.
     return this.isMaster || committed === 0;
   }
 
-  private isRecreated({ topic }: QueuePosition): boolean {
-    return this.options.store.deletedBefore(topic) !== undefined;
+  /** The topics of another master with this name have the same effect as deleted ones. */
+  private hasPredecessor({ topic }: QueuePosition): boolean {
+    return this.options.displacement?.hasOccurred === true || this.options.store.deletedBefore(topic) !== undefined;
   }
 
   private inheritedEndOf(position: QueuePosition): number {

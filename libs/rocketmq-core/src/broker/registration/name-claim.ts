@@ -9,6 +9,7 @@ import {
   MASTER_CLAIM,
   MASTER_ID,
   MasterClaim,
+  NAME_REGAINED,
   NAME_TAKEN,
   nameTakenRemark,
   type RegisterBroker,
@@ -17,6 +18,7 @@ import {
 import type { Answer, CallOptions, RemotingClient } from '../../remoting/index.js';
 import { type Clock, type Logger, readPropertiesText, waitAtMost } from '../../runtime/index.js';
 import type { BrokerIdentity } from '../config/listen-address.js';
+import type { Displacement } from './displacement.js';
 
 const PROBE_TIMEOUT_MS = 2000;
 /** The longest time by which a silent name server delays the first registration with another one. */
@@ -40,6 +42,7 @@ export interface NameClaimOptions {
   readonly hasEpochs: () => boolean;
   /** An elected master replaces its predecessor even while that one is alive. */
   readonly isElected: boolean;
+  readonly displacement: Displacement;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -96,6 +99,8 @@ export class NameClaim {
     if (ext.has(NAME_TAKEN)) this.giveUp(remark);
     this.assertHeld();
     if (code !== ResponseCode.SUCCESS) return;
+    // The members of a replica set take turns with one log.
+    this.options.displacement.accepted(ext.has(NAME_REGAINED) && !this.options.isElected);
     this.term = Math.max(this.term, FIRST_TERM, MasterClaim.decode(ext.get(MASTER_CLAIM) ?? '{}').term);
   }
 
@@ -119,6 +124,7 @@ export class NameClaim {
   private giveUp(reason: string): void {
     if (this.reason !== undefined) return;
     this.reason = reason;
+    this.options.displacement.refused();
     this.options.logger.log('error', 'this broker is out of service because another master has its name', { reason });
   }
 

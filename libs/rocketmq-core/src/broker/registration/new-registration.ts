@@ -4,6 +4,7 @@ import type { BoundAddress } from '../config/bound-address.js';
 import { type BrokerConfig, isMaster } from '../config/broker-config.js';
 import type { RoleAssignment } from '../roles/assignment.js';
 import type { SavedTables } from '../tables/saved-tables.js';
+import type { Displacement } from './displacement.js';
 import { NameClaim } from './name-claim.js';
 import { RegisterLoop, registrationBody } from './register-loop.js';
 
@@ -13,13 +14,14 @@ interface RegistrationParts {
   readonly address: BoundAddress;
   readonly root: string;
   readonly tables: SavedTables;
+  readonly displacement: Displacement;
   readonly client: RemotingClient;
   readonly nameServers: NameServers | undefined;
   readonly runtime: { readonly clock: Clock; readonly files: FileSystem; readonly logger: Logger };
 }
 
 export function newRegistration(parts: RegistrationParts, bootTimestamp: number): RegisterLoop {
-  const { config, client, tables, assignment } = parts;
+  const { config, client, tables, assignment, displacement } = parts;
   const { clock, files, logger } = parts.runtime;
   const shared = {
     client,
@@ -32,7 +34,7 @@ export function newRegistration(parts: RegistrationParts, bootTimestamp: number)
   const hasEpochs = () => isElected || files.existsSync(`${parts.root}/epochFileCheckpoint`);
   return new RegisterLoop({
     ...shared,
-    claim: isMaster(config) ? new NameClaim({ ...shared, bootTimestamp, hasEpochs, isElected }) : undefined,
+    claim: isMaster(config) ? new NameClaim({ ...shared, bootTimestamp, hasEpochs, isElected, displacement }) : undefined,
     encode: (topics) => {
       const { dataVersion: version, topics: all } = tables.topics.snapshot();
       const dataVersion = { ...version, stateVersion: assignment?.masterEpoch ?? version.stateVersion };

@@ -16,6 +16,7 @@ import {
   initialDataVersion,
   MASTER_CLAIM,
   MasterClaim,
+  NAME_REGAINED,
   NAME_TAKEN,
   need,
   QueryDataVersion,
@@ -68,7 +69,7 @@ export const brokerRequests = {
       code: ResponseCode.SUCCESS,
       header: { masterAddr, haServerAddr },
       body: orders && encodeKVTable({ table: orders }),
-      ...(outcome.claim && { ext: new Map([[MASTER_CLAIM, MasterClaim.encode(outcome.claim).toString()]]) }),
+      ...(outcome.claim && { ext: claimFields(outcome.claim, outcome.isRegained) }),
     };
   }),
 
@@ -134,6 +135,11 @@ export const brokerRequests = {
     return { code: ResponseCode.SUCCESS, header: { addTopicCount } };
   }),
 } satisfies Requests<'arbiter' | 'config' | 'kv' | 'live' | 'logger' | 'records' | 'registry' | 'routes' | 'saveKv'>;
+
+function claimFields(claim: MasterClaim, isRegained = false): Map<string, string> {
+  const fields = new Map([[MASTER_CLAIM, MasterClaim.encode(claim).toString()]]);
+  return isRegained ? fields.set(NAME_REGAINED, 'true') : fields;
+}
 
 type Content = Pick<Registration, 'topics' | 'dataVersion' | 'mappings' | 'filterServers'>;
 

@@ -11,6 +11,9 @@ export const MASTER_CLAIM = 'masterClaim';
 /** An ext field of the response that refuses a master because another one has its name. */
 export const NAME_TAKEN = 'nameTaken';
 
+/** An ext field of the response that accepts a master whose name has meanwhile been used at another address. */
+export const NAME_REGAINED = 'nameRegained';
+
 /** A master has the term 0 until it is first accepted, so a newcomer never displaces a live one, whatever its clock says. */
 export const FIRST_TERM = 1;
 
