@@ -24,6 +24,7 @@ export class TransactionState {
   cause: unknown;
   /** The last error of the transaction's own connection or of the module. Only this error is classified, because the work can throw one with any code. */
   databaseError: unknown;
+  private readonly commitRefusals: { readonly text: string; readonly isUndone: () => boolean }[] = [];
   private holds = 0;
   private wake: (() => void) | undefined;
 
@@ -69,6 +70,11 @@ export class TransactionState {
     return this.refusal();
   }
 
+  /** Refuses only the commit, so that work which goes on to fail keeps its own error. @param isUndone whether a rollback has removed the cause */
+  refuseCommit(text: string, isUndone: () => boolean): void {
+    this.commitRefusals.push({ text, isUndone });
+  }
+
   /** For a step without which the transaction must not continue, even if the application catches the error. */
   orFail<T>(step: Promise<T>): Promise<T> {
     return step.catch((error: unknown) => {
@@ -79,6 +85,7 @@ export class TransactionState {
 
   /** @throws TransactionEndedError */
   beginCommit(): void {
+    for (const { text, isUndone } of this.commitRefusals) if (!isUndone()) this.refuse(text);
     this.assertOpen();
     this.phase = 'committing';
   }

@@ -53,10 +53,6 @@ export class InnerTransaction {
     readonly parent: InnerTransaction | undefined,
   ) {}
 
-  get mayRollBack(): boolean {
-    return !this.hasAmbiguousEffect && !this.hasCommittedWrite;
-  }
-
   /** Whether it has been rolled back, by itself or as a part of an ambient transaction. */
   get isUndone(): boolean {
     return this.status === 'rolled back' || ownerAt(this.parent, false)?.isUndone === true;

@@ -1,7 +1,7 @@
 import { TransactionEndedError } from '../../errors.js';
 import type { Access } from './submitted-statement.js';
 import { MODULE_STATEMENT } from '../base/interception.js';
-import { InnerTransaction } from './inner-transaction.js';
+import { InnerTransaction, ownerAt } from './inner-transaction.js';
 import { holdsBack, namesAny, overtakes } from './wait-rules.js';
 import { Savepoints, type Issuer } from './savepoints.js';
 import type { ServerSession } from './server-session.js';
@@ -13,6 +13,8 @@ export const JOINED_ROLLBACK =
 const SHARED_ROLLBACK =
   'the rollback of an inner transaction would also have undone a write, send or hook that does not belong to it. ' +
   "If that work must persist, move it after the inner transaction's end. If it may be undone, use a transaction callback and write through its manager";
+const INEXACT_ROLLBACK =
+  'a rollback after SET autocommit = 0 or a second BEGIN cannot undo the right writes in joined code. Open each transaction with one BEGIN';
 const NO_SAVEPOINTS =
   'an inner transaction was rolled back, but this database client cannot set savepoints. Upgrade Prisma, or let the error fail the whole transaction';
 const STREAM_ROLLBACK =
@@ -148,10 +150,11 @@ export class InnerTransactions {
   /** A refusal fails the real transaction but is not thrown, because the caller is handling another error. */
   async rollBack(access: Access): Promise<void> {
     const { inner } = access.member;
+    this.checkRollbackExtent(access);
     if (inner?.hasUnprotectedWrite === true) this.state.refuse(STREAM_ROLLBACK);
     else if (inner?.savepoint === undefined || inner.isUndone) {
       if (!this.hasNothingToUndo(access)) this.state.refuse(inner === undefined ? JOINED_ROLLBACK : this.lackOfSavepoint);
-    } else if (inner.mayRollBack && this.savepoints.rollBackInner(inner.savepoint)) {
+    } else if (!inner.hasAmbiguousEffect && this.savepoints.rollBackInner(inner.savepoint)) {
       await this.server.rollBackSavepoint(inner.savepoint).catch((error: unknown) => this.state.fail(error));
     } else this.state.refuse(SHARED_ROLLBACK);
     this.end(access, 'rolled back');
@@ -162,6 +165,12 @@ export class InnerTransactions {
     const { inner } = access.member;
     if (inner === undefined || this.isUntouched(inner) || this.writes === inner.writesBefore) return this.commit(access);
     this.state.refuse('an inner transaction released its connection without committing. Commit it or roll it back before the release');
+  }
+
+  /** On a connection of its own, MySQL would undo more after `SET autocommit = 0`, and less after a second BEGIN. */
+  private checkRollbackExtent({ member: { inner, hasImplicitWrite }, frame }: Access): void {
+    if ((inner?.hasCommittedWrite ?? hasImplicitWrite) === true)
+      this.state.refuseCommit(INEXACT_ROLLBACK, () => ownerAt(frame?.inner, false)?.isUndone === true);
   }
 
   private assertNotOvertaken({ isOvertaken, hasLock, tables }: InnerTransaction, { kind, text }: Access): void {
@@ -182,8 +191,8 @@ export class InnerTransactions {
     return inner.startedAt === undefined;
   }
 
-  protected hasNothingToUndo({ member: { inner, isRoot, hasCommitted, hasImplicitWrite } }: Access): boolean {
-    if (inner === undefined) return hasCommitted === true || (!isRoot && hasImplicitWrite !== true);
+  protected hasNothingToUndo({ member: { inner, isRoot, hasCommitted } }: Access): boolean {
+    if (inner === undefined) return hasCommitted === true || !isRoot;
     const hasWritten = inner.writesBefore !== this.writes;
     // A failed operation of Prisma may consist of several statements.
     return inner.isUndone || inner.startedAt === undefined || !(hasWritten || inner.hasFailedStatement);

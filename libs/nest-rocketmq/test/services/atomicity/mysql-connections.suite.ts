@@ -83,6 +83,17 @@ export function mysqlConnections(world: World, url: () => string): void {
       expect(await service.effects()).toEqual([3]);
     });
 
+    it.each([
+      ['a second BEGIN', ['BEGIN', insert(1), 'BEGIN', 'ROLLBACK', 'SELECT 1']],
+      ['SET autocommit = 0', ['SET autocommit = 0', insert(1), 'ROLLBACK', 'SET autocommit = 1']],
+    ])('keeps the error of work that rolls back after %s and then throws', async (_, texts) => {
+      const { service, database, pool, play } = await start();
+      const failing = () => database.transaction(() => play(...texts).then(() => Promise.reject(refusal)));
+      await expect(failing()).rejects.toBe(refusal);
+      await database.transaction(() => failing().catch(() => pool.query(insert(2))));
+      expect(await service.effects()).toEqual([2]);
+    });
+
     it('allows such a rollback if the connection has changed no row', async () => {
       const { service, play } = await start();
       const miss = 'UPDATE effects SET value = 0 WHERE value < 0';
