@@ -66,19 +66,28 @@ export async function pipelineEnd(called: unknown, state: CallState, isRequest: 
   }
   if (value === NO_VALUE) return undefined;
   if (state.caught !== undefined) return resultAfterFilters(value, state, isRequest);
-  noteWrappedRefusal(value, state);
+  if (value !== state.methodValue) noteWrappedRefusal([value], state);
   return value;
 }
 
-/** An interceptor that wraps every result, as in `{ data }`, must not hide the `Retry` or `Reject` of an inner interceptor. */
-function noteWrappedRefusal(value: unknown, state: CallState): void {
-  if (value === state.methodValue || typeof value !== 'object' || value === null || Symbol.iterator in value) return;
-  // The method's own outcomes are already in effect, and the wrapper may have rearranged them.
+/** Bounds the search, because a wrapper may refer to a large or cyclic graph of objects. */
+const WRAPPER_DEPTH_MAX = 4;
+
+/** Calls no getter, which could throw or load a lazy relation. */
+function membersOf(wrapper: unknown): unknown[] {
+  if (typeof wrapper !== 'object' || wrapper === null || Symbol.iterator in wrapper) return [];
+  return Object.keys(wrapper).map((key): unknown => Object.getOwnPropertyDescriptor(wrapper, key)?.value);
+}
+
+/** Interceptors that wrap every result, as in `{ data }`, must not hide the `Retry` or `Reject` of an inner interceptor. */
+function noteWrappedRefusal(wrappers: readonly unknown[], state: CallState, depth = 1): void {
+  const members = wrappers.filter((one) => one !== state.methodValue).flatMap(membersOf);
+  if (members.length === 0) return;
+  // The method's own outcomes are already in effect, and a wrapper may have rearranged them.
   const isAdded = (one: unknown) => isRefusal(one) && ![state.outcome].flat().includes(one);
-  const outcomes = Object.values(value)
-    .map((member: unknown): unknown[] => [member].flat())
-    .find((list) => list.some(isAdded));
+  const outcomes = members.map((member): unknown[] => [member].flat()).find((list) => list.some(isAdded));
   if (outcomes !== undefined) state.outcome = outcomes.length === 1 ? outcomes.find(isOutcome) : outcomes;
+  else if (depth < WRAPPER_DEPTH_MAX) noteWrappedRefusal(members, state, depth + 1);
 }
 
 async function resultAfterFilters(value: unknown, state: CallState, isRequest: () => boolean): Promise<unknown> {

@@ -57,6 +57,11 @@ const endings: [name: string, end: () => unknown, result: Result][] = [
 
 const failedCommit = (next: CallHandler) => next.handle().pipe(concatWith(foreign.pipe(map(fail))));
 
+class Envelope {
+  readonly self: unknown = this;
+  constructor(readonly body: unknown) {}
+}
+
 /** An interceptor without a result leaves that of the method. */
 const interceptors: [name: string, intercept: Intercept, result?: Result][] = [
   ['passes the result on', (next) => next.handle()],
@@ -66,6 +71,8 @@ const interceptors: [name: string, intercept: Intercept, result?: Result][] = [
   ['fails afterwards', failedCommit, 'error'],
   ['asks for a retry', (next) => failedCommit(next).pipe(catchError(() => of(Retry()))), 'retry'],
   ['wraps the retry of another one', (next) => failedCommit(next).pipe(catchError(() => of({ data: Retry() }))), 'retry'],
+  ['wraps such a retry twice', (next) => failedCommit(next).pipe(catchError(() => of(new Envelope({ data: Retry() })))), 'retry'],
+  ['wraps the result in a cyclic object', (next) => next.handle().pipe(map((data: unknown) => new Envelope({ data })))],
 ];
 
 const filters: [name: string, onError: () => unknown, result: Result][] = [
