@@ -284,7 +284,9 @@ describe('a handler that cannot receive', () => {
       @onEvent('forgotten.too')
       anyone() {}
     }
-    await (await apps.created({ controllers: [Forgotten] })).init();
+    const app = await apps.created({ controllers: [Forgotten] });
+    await app.init();
+    await app.close();
     expect(apps.warnings).toEqual([expect.stringMatching(/^Forgotten.ours will not consume messages: call app.connectMicroservice/)]);
   });
 });

@@ -66,6 +66,8 @@ describe('a group with listeners on a provider and a controller', () => {
     expect(state()).toBe('waiting');
     await connect(app).listen();
     expect((await seen.atLeast(2)).toSorted()).toEqual(['lent', 'returned']);
+    await app.close();
+    expect(apps.warnings).toEqual([]);
   });
 
   it.each(['fail', 'background'])('starts when a test drains without starting the microservice (startup: %s)', async (startup) => {

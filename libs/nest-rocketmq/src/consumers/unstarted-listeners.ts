@@ -23,6 +23,7 @@ export class UnstartedListeners {
   private readonly search: Loop;
   private readonly ofLazyModules: string[] = [];
   private known = new Set<string>();
+  private unconnected: string[] = [];
   private classCount = 0;
   private lateCheck: Timer | undefined;
   private withoutMicroservice: string | undefined;
@@ -43,11 +44,13 @@ export class UnstartedListeners {
     this.classCount = this.explorer.classCount;
     this.known = new Set(this.explorer.declaredListeners(this.connection.name));
     this.search.start();
-    if (!this.transport.isListening) this.warnAboutControllers();
+    if (!this.transport.isListening) this.awaitMicroservice();
   }
 
   stop(): Promise<void> {
     this.lateCheck?.cancel();
+    // A test often ends before the check is due.
+    this.warnIfUnconnected();
     return this.search.stop();
   }
 
@@ -70,22 +73,27 @@ export class UnstartedListeners {
     );
   }
 
-  // An application may start its microservices after `listen`, and a connected one is then expected to follow.
-  private warnAboutControllers(): void {
+  // An application may connect and start its microservices after `listen`.
+  private awaitMicroservice(): void {
     const { connection, explorer, transport } = this;
     const waiting = [...explorer.controllerListeners(connection.name), ...transport.patternHandlerNames];
-    const { isConnected } = transport;
-    if (waiting.length === 0 && !isConnected) return;
-    if (!isConnected) {
-      const token = connection.name === DEFAULT_CONNECTION ? 'RocketMQServer' : `serverToken('${connection.name}')`;
-      // Only a warning: a transport with a connection of its own, or another application of the process, may serve the controllers.
-      this.warn(waiting, `call app.connectMicroservice({ strategy: app.get(${token}) }) and app.startAllMicroservices()`);
-    }
+    if (waiting.length === 0 && !transport.isConnected) return;
+    if (!transport.isConnected) this.unconnected = [...waiting];
     this.lateCheck = connection.clock.after(MICROSERVICE_START_MS, () => {
       if (transport.isListening) return;
-      if (isConnected && waiting.length > 0) this.withoutMicroservice = this.warn(waiting, 'call app.startAllMicroservices()');
+      this.warnIfUnconnected();
+      if (transport.isConnected && waiting.length > 0) this.withoutMicroservice = this.warn(waiting, 'call app.startAllMicroservices()');
       this.onMissingMicroservice();
     });
+  }
+
+  // Only a warning: a transport with a connection of its own, or another application of the process, may serve the controllers.
+  private warnIfUnconnected(): void {
+    const names = this.unconnected.splice(0);
+    if (names.length === 0 || this.transport.isConnected) return;
+    const { name } = this.connection;
+    const token = name === DEFAULT_CONNECTION ? 'RocketMQServer' : `serverToken('${name}')`;
+    this.warn(names, `call app.connectMicroservice({ strategy: app.get(${token}) }) and app.startAllMicroservices()`);
   }
 
   private warn(names: readonly string[], remedy: string): string {
