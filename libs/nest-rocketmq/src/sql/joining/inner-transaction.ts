@@ -6,6 +6,9 @@
  */
 export type InnerKind = 'ambient' | 'callback' | 'manual';
 
+/** A change is only `possible` after a stored procedure, whose result does not tell whether it has written. */
+export type RowChange = 'none' | 'possible' | 'certain';
+
 /** A transaction that the application has begun inside the real one. */
 export class InnerTransaction {
   status: 'announced' | 'open' | 'committed' | 'rolled back' = 'announced';
@@ -24,10 +27,10 @@ export class InnerTransaction {
   hasForeignWrite = false;
   /** Whether a send or hook has followed such a write. It may announce that write, so it must not be undone alone. */
   hasAmbiguousEffect = false;
-  /** Whether a statement on its own connection may have changed a row. */
-  hasChangedRows = false;
-  /** Whether a second BEGIN has followed a write. In MySQL, that would have committed the write. */
-  hasCommittedWrite = false;
+  /** Whether a statement on its own connection has changed a row. */
+  change: RowChange = 'none';
+  /** The change that has preceded a second BEGIN. In MySQL, that statement would have committed it. */
+  committedChange: RowChange = 'none';
   /** Whether something has happened since its start that other code must not see yet. */
   isDirty = false;
   /** Whether MySQL had taken the snapshot of the real transaction before its start. */

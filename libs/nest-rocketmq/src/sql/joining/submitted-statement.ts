@@ -1,4 +1,4 @@
-import type { InnerTransaction } from './inner-transaction.js';
+import type { InnerTransaction, RowChange } from './inner-transaction.js';
 import type { Statement } from '../base/statement-classifier.js';
 import type { Frame } from './transaction-scope.js';
 
@@ -10,8 +10,8 @@ export interface Member {
   isStrict?: boolean;
   /** A ROLLBACK after a COMMIT, as in a `finally` block, has no effect in a database either. */
   hasCommitted?: boolean;
-  /** Set while it has turned MySQL's autocommit off. It is true after a write that a ROLLBACK would have to undo. */
-  hasImplicitWrite?: boolean | undefined;
+  /** Set while it has turned MySQL's autocommit off. It is the change that a ROLLBACK would have to undo. */
+  implicitChange?: RowChange | undefined;
   hasInserted?: boolean;
   /** Settles when the statements that it has submitted so far have ended. */
   tail?: Promise<unknown> | undefined;

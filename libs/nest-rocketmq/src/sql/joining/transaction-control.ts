@@ -1,7 +1,7 @@
 import { TransactionEndedError } from '../../errors.js';
 import type { Access } from './submitted-statement.js';
 import { MODULE_STATEMENT } from '../base/interception.js';
-import { InnerTransaction, ownerAt } from './inner-transaction.js';
+import { InnerTransaction, ownerAt, type RowChange } from './inner-transaction.js';
 import { holdsBack, namesAny, overtakes } from './wait-rules.js';
 import { Savepoints, type Issuer } from './savepoints.js';
 import type { ServerSession } from './server-session.js';
@@ -37,10 +37,11 @@ function recordInCallbacks({ frame, own, member, text }: Access): void {
 }
 
 /** @param result what the callback of `mysql2` has received. Any other result may stand for a change */
-function recordChangedRows({ member }: Access, result: unknown): void {
+function recordChangedRows({ member, kind }: Access, result: unknown): void {
   if ((result as readonly ({ readonly affectedRows?: unknown } | undefined)[] | undefined)?.[0]?.affectedRows === 0) return;
-  if (member.inner !== undefined) member.inner.hasChangedRows = true;
-  if (member.hasImplicitWrite === false) member.hasImplicitWrite = true;
+  const after = (earlier: RowChange): RowChange => (kind === 'procedure' && earlier !== 'certain' ? 'possible' : 'certain');
+  if (member.inner !== undefined) member.inner.change = after(member.inner.change);
+  member.implicitChange &&= after(member.implicitChange);
 }
 
 /** Translates the BEGIN, COMMIT and ROLLBACK of the application. The methods that send statements run in the turn of the caller. */
@@ -57,12 +58,13 @@ export class InnerTransactions {
   constructor(
     private readonly state: TransactionState,
     private readonly server: ServerSession,
+    private readonly warnOnce: (text: string) => void,
   ) {}
 
   /** Sends nothing, because the savepoint has to wait for the turn of the first statement. */
   begin({ member, frame }: Access): void {
     if (member.inner !== undefined) {
-      member.inner.hasCommittedWrite ||= this.server.dialect === 'mysql' && member.inner.hasChangedRows;
+      if (this.server.dialect === 'mysql') member.inner.committedChange = member.inner.change;
       return;
     }
     const announced = frame?.inner;
@@ -76,7 +78,7 @@ export class InnerTransactions {
   }
 
   setAutocommit({ member, head }: Access): void {
-    member.hasImplicitWrite = /AUTOCOMMIT\s*:?=\s*['"]?(0|OFF|FALSE)\b/.test(head) ? member.hasImplicitWrite === true : undefined;
+    member.implicitChange = /AUTOCOMMIT\s*:?=\s*['"]?(0|OFF|FALSE)\b/.test(head) ? (member.implicitChange ?? 'none') : undefined;
   }
 
   holdBack(access: Access, isIdle: boolean): boolean {
@@ -168,9 +170,10 @@ export class InnerTransactions {
   }
 
   /** On a connection of its own, MySQL would undo more after `SET autocommit = 0`, and less after a second BEGIN. */
-  private checkRollbackExtent({ member: { inner, hasImplicitWrite }, frame }: Access): void {
-    if ((inner?.hasCommittedWrite ?? hasImplicitWrite) === true)
-      this.state.refuseCommit(INEXACT_ROLLBACK, () => ownerAt(frame?.inner, false)?.isUndone === true);
+  private checkRollbackExtent({ member: { inner, implicitChange }, frame }: Access): void {
+    const change = inner?.committedChange ?? implicitChange;
+    if (change === 'possible') this.warnOnce(`a stored procedure may have changed rows, and ${INEXACT_ROLLBACK}`);
+    if (change === 'certain') this.state.refuseCommit(INEXACT_ROLLBACK, () => ownerAt(frame?.inner, false)?.isUndone === true);
   }
 
   private assertNotOvertaken({ isOvertaken, hasLock, tables }: InnerTransaction, { kind, text }: Access): void {
@@ -201,7 +204,7 @@ export class InnerTransactions {
   private end({ member }: Access, status: 'committed' | 'rolled back'): void {
     const { inner } = member;
     Object.assign(member, { inner: undefined, isStrict: false, hasCommitted: status === 'committed' });
-    member.hasImplicitWrite &&= false;
+    member.implicitChange &&= 'none';
     if (inner === undefined) return;
     inner.status = status;
     inner.unhold?.();

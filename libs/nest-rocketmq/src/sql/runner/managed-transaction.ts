@@ -105,7 +105,7 @@ export class ManagedTransaction<Tx> implements GuardedTransaction {
     const { isolationLevel = adapter.guard?.isolationLevel, isApplication, isListener, opener } = opening;
     const hasSavepoints = (this.hasSavepoints = owner.isRecommended && isApplication && adapter.guard !== undefined);
     const server = (this.server = new ServerSession(adapter.dialect, this.query, isolationLevel, opening.choice));
-    const inners = (this.inners = hasSavepoints ? new InnerTransactions(state, server) : new FlatInnerTransactions(state, server));
+    const inners = (this.inners = new (hasSavepoints ? InnerTransactions : FlatInnerTransactions)(state, server, owner.warnOnce));
     const session = (this.session = new SharedSession(state, server, inners));
     const [discard, abort] = [() => this.discard(), (error: Error) => this.expire(error)];
     this.gate = new StatementGate({

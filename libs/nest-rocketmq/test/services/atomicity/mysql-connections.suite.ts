@@ -103,6 +103,17 @@ export function mysqlConnections(world: World, url: () => string): void {
       expect(await service.effects()).toEqual([1, 2, 4]);
     });
 
+    it('only warns about such a rollback after a stored procedure, which may not have written', async () => {
+      const { service, play } = await start();
+      await world.execute('CREATE PROCEDURE only_reads() SELECT 1');
+      const call = 'CALL only_reads()';
+      await play('SET autocommit = 0', call, 'ROLLBACK', 'SET autocommit = 1', insert(1));
+      await play('BEGIN', call, 'BEGIN', 'ROLLBACK', insert(2));
+      expect(service.warnings).toEqual([expect.stringContaining('Open each transaction with one BEGIN')]);
+      await expect(play('SET autocommit = 0', insert(3), call, 'ROLLBACK', 'SET autocommit = 1')).rejects.toThrow('rollback');
+      expect(await service.effects()).toEqual([1, 2]);
+    });
+
     it('does not warn about code that restores the default isolation level of its session', async () => {
       const { service, play } = await start({ isolationLevel: 'READ COMMITTED' });
       await play(...['READ UNCOMMITTED', 'REPEATABLE READ'].map((level) => `SET SESSION TRANSACTION ISOLATION LEVEL ${level}`));
