@@ -23,8 +23,16 @@ export interface StoreMessages {
 export interface SendScope {
   /** Whether the calling code is in a transaction that its sends must join. It logs a warning if they bypass one. */
   takesSends(): boolean;
-  /** Runs a send as part of the transaction. It calls `alone` instead if the transaction commits first. */
-  join<T>(sender: RocketMQConnection, joined: (store: StoreMessages) => Promise<T>, alone: () => Promise<T>): Promise<T>;
+  /**
+   * Runs a send as part of the transaction. It calls `alone` instead if the transaction commits first.
+   * @param isObserved whether the application looks at the result, for a caller that does not give it the returned promise
+   */
+  join<T>(
+    sender: RocketMQConnection,
+    joined: (store: StoreMessages) => Promise<T>,
+    alone: () => Promise<T>,
+    isObserved?: () => boolean,
+  ): Promise<T>;
   /** Fails the transaction, or only warns if the application has opened it with its library alone. @throws JoinRefusedError */
   refuse(text: string): void;
 }

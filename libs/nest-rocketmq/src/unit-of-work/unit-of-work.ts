@@ -31,8 +31,8 @@ export interface Adoption {
   /** Whether the code is inside `database.transaction`, where work that cannot join is refused. Elsewhere, it runs on its own. */
   readonly isExplicit?: boolean;
   readonly isRolledBack?: () => boolean;
-  /** Makes the work reject when it ends, so that its library rolls back. */
-  readonly fail?: (cause: unknown) => void;
+  /** Makes the work reject when it ends, so that its library rolls back, unless the application sees the error and can continue after it. */
+  readonly fail?: (cause: unknown, isObserved: () => boolean) => void;
 }
 
 /** The transactions of one database. Each member refers to the transaction of the calling code. */
@@ -42,7 +42,7 @@ export interface UnitOfWork<Tx = unknown> {
   /** Undefined in a transaction that the application has opened itself. */
   readonly managed: OpenTransaction | undefined;
   /** The sends for which `database.transaction` waits in such a transaction. */
-  readonly adoptedSends?: Promise<unknown>[] | undefined;
+  readonly adoptedSends?: PromiseLike<unknown>[] | undefined;
   readonly adoption?: Adoption | undefined;
   runOrJoin<T>(
     work: (transaction: Tx) => PromiseLike<T>,

@@ -1,3 +1,5 @@
+import { isConflict } from '../../supervision/driver-errors.js';
+import type { DatabaseDialect } from '../base/database-adapter.js';
 import { DatabaseScope } from '../../async-storages.js';
 import type { Adoption } from '../../unit-of-work/unit-of-work.js';
 import type { InnerTransaction } from './inner-transaction.js';
@@ -23,7 +25,7 @@ export interface Frame<Transaction = unknown> {
   /** Set while a library opens a transaction whose BEGIN may wait for the first statement. */
   readonly mayDeferBegin?: boolean;
   /** Set while `database.transaction` is inside the transaction of a `@Transactional()` method. It waits for these sends. */
-  adoptedSends?: Promise<unknown>[] | undefined;
+  adoptedSends?: PromiseLike<unknown>[] | undefined;
   readonly adoption?: Adoption | undefined;
 }
 
@@ -32,13 +34,14 @@ export type TransactionScope<Transaction = unknown> = DatabaseScope<Frame<Transa
 /** Lets the sends of the work join the transaction that the application has opened around it, and waits for them. */
 export async function runAdopted<T, Transaction>(
   scope: TransactionScope<Transaction>,
+  dialect: DatabaseDialect,
   adoption: Adoption,
   work: () => PromiseLike<T>,
 ): Promise<T> {
   const outer = scope.getStore();
-  const sends: Promise<unknown>[] = [];
-  const failures: unknown[] = [];
-  const fail = (cause: unknown) => void failures.push(cause);
+  const sends: PromiseLike<unknown>[] = [];
+  const failures: { cause: unknown; isObserved: () => boolean }[] = [];
+  const fail = (cause: unknown, isObserved: () => boolean) => void failures.push({ cause, isObserved });
   const frame: Frame<Transaction> = { ...outer, adoptedSends: sends, adoption: { ...outer?.adoption, ...adoption, fail } };
   let result: T;
   try {
@@ -47,7 +50,9 @@ export async function runAdopted<T, Transaction>(
     while (sends.length > 0) await Promise.allSettled(sends.splice(0));
     frame.adoptedSends = undefined;
   }
-  if (failures.length > 0) throw failures[0];
+  // PostgreSQL aborts a transaction after every error, and MySQL after a deadlock.
+  const fatal = failures.find(({ cause, isObserved }) => dialect === 'postgres' || isConflict(cause) || !isObserved());
+  if (fatal !== undefined) throw fatal.cause;
   return result;
 }
 

@@ -283,7 +283,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     return this.watchdog?.run(transaction, work) ?? transaction.run(work);
   }
 
-  get adoptedSends(): Promise<unknown>[] | undefined {
+  get adoptedSends(): PromiseLike<unknown>[] | undefined {
     return this.owner.scope.getStore()?.adoptedSends;
   }
 
@@ -292,7 +292,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   }
 
   adopt<T>(work: () => PromiseLike<T>, adoption: Adoption): Promise<T> {
-    return runAdopted(this.owner.scope, adoption, () => this.around(work));
+    return runAdopted(this.owner.scope, this.adapter.dialect, adoption, () => this.around(work));
   }
 
   private joinOwn<T>(current: Tx, work: (transaction: Tx) => PromiseLike<T>, options: RunOptions): Promise<T> {

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { eventually } from 'rocketmq-core/testing';
-import { rawCodec, sequelizeAdapter, TransactionEndedError } from '../../../src/index.js';
+import { lastValueFrom } from 'rxjs';
+import { rawCodec, RocketMQClient, RocketMQConnection, sequelizeAdapter, TransactionEndedError } from '../../../src/index.js';
 import { refusal } from '../atomicity/joining.suite.js';
 import { sequelize, type Sequelize } from '../database/orms.js';
 import { numbers } from '../database/service.js';
@@ -169,15 +170,29 @@ export function sequelizeDetails(world: World, url: () => string): void {
     expect([await world.count('writes'), ends]).toEqual([survives ? 2 : 0, [survives]]);
   });
 
-  it('rolls back a transaction of useCLS if a message that it has not awaited cannot be stored', async () => {
-    const { template } = await world.start({ ...RECOMMENDED, relay: false });
-    await world.execute('ALTER TABLE rocketmq_outbox ADD CONSTRAINT no_room CHECK (length(body) < 2)');
-    const result = await withCls(async () => {
-      await writes().create({ id: 'a' });
-      template.send(world.topic, 'placed').catch(String);
+  describe.each(['send', 'emit'])('when a transaction of useCLS cannot store the message of %s', (method) => {
+    async function placeOrder(catchesError: boolean) {
+      const { app, template } = await world.start({ ...RECOMMENDED, relay: false });
+      const events = new RocketMQClient({ connection: app.get(RocketMQConnection) });
+      await world.execute('ALTER TABLE rocketmq_outbox ADD CONSTRAINT no_room CHECK (length(body) < 2)');
+      const result = await withCls(async () => {
+        await writes().create({ id: 'a' });
+        const sent = method === 'send' ? template.send(world.topic, 'placed') : events.emit(world.topic, 'placed');
+        if (catchesError) await (sent instanceof Promise ? sent : lastValueFrom(sent)).catch(String);
+        return 'committed';
+      });
+      await world.execute('ALTER TABLE rocketmq_outbox DROP CONSTRAINT no_room');
+      return [await world.count('writes'), String(result)];
+    }
+    const rolledBack: unknown[] = [0, expect.stringContaining('no_room')];
+
+    it('rolls back if nobody looks at the result', async () => {
+      expect(await placeOrder(false)).toEqual(rolledBack);
     });
-    await world.execute('ALTER TABLE rocketmq_outbox DROP CONSTRAINT no_room');
-    expect([await world.count('writes'), String(result)]).toEqual([0, expect.stringContaining('no_room')]);
+
+    it('lets code that catches the error commit, unless the database has aborted the transaction', async () => {
+      expect(await placeOrder(true)).toEqual(world.dialect === 'mysql' ? [1, 'committed'] : rolledBack);
+    });
   });
 
   it('reads from the primary inside a transaction, and from a replica outside it', async () => {
