@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { ClassSerializerInterceptor, Injectable, UseInterceptors, type NestInterceptor } from '@nestjs/common';
 import { catchError, map, of } from 'rxjs';
-import { Ack, Reject, Retry, RocketMQListener, RocketMQTemplate, type Observer } from '../src/index.js';
+import { Ack, Reject, Retry, RetryException, RocketMQListener, RocketMQTemplate, type Observer } from '../src/index.js';
 import { Arrivals, Cluster } from './listening.js';
 
 const cloning: NestInterceptor = { intercept: (_, next) => next.handle().pipe(map((data: unknown) => ({ data: structuredClone(data) }))) };
@@ -56,5 +56,28 @@ describe.each([
     const app = await cluster.application([Listener], { observers: [observer] });
     await app.get(RocketMQTemplate).sendBatch('summed', [1, 2]);
     expect((await fates.atLeast(2).finally(() => app.close())).toSorted()).toEqual(['consumed', 'dead letter']);
+  });
+
+  const same = (all: unknown[]) => all;
+  it.each([
+    ['a returned RetryException', 'mixed', new RetryException('busy'), same, ['dead letter', 'retry']],
+    ['an Ack that an interceptor omits', 'omitted', Ack, (all: unknown[]) => all.slice(1), ['consumed', 'dead letter']],
+    ["an interceptor's Retry", 'added', Ack, (all: unknown[]) => [Retry(), all[1]], ['dead letter', 'retry']],
+  ])('keeps %s next to a Reject in a batch', async (_name, topic, first, change, expected) => {
+    await cluster.createTopic(topic, 1);
+    const fates = new Arrivals<string>();
+    const observer: Observer = { ended: ({ fate }) => fates.add(fate) };
+    const changing: NestInterceptor = { intercept: (_context, next) => next.handle().pipe(map(change)) };
+    @Injectable()
+    class Listener {
+      @RocketMQListener({ topic, group: topic, consumeFrom: 'first', batch: { size: 2 } })
+      @UseInterceptors(copying, changing)
+      take(payloads: number[]) {
+        return payloads.map((payload) => (payload === 1 ? first : Reject()));
+      }
+    }
+    const app = await cluster.application([Listener], { observers: [observer] });
+    await app.get(RocketMQTemplate).sendBatch(topic, [1, 2]);
+    expect((await fates.atLeast(2).finally(() => app.close())).toSorted()).toEqual(expected);
   });
 });

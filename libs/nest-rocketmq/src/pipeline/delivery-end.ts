@@ -1,10 +1,10 @@
 import { isPromise } from 'node:util/types';
 import { EmptyError, isObservable, lastValueFrom, type Observable } from 'rxjs';
 import { DecodeError, HandlerTimeoutError } from '../errors.js';
-import { isRefusal } from '../listener/apparent-failure.js';
 import type { DeliveryEnd } from '../listener/outcome-table.js';
-import { Ack, isCopiedOutcome, isOutcome, outcomeIn, type Outcome } from '../listener/outcome.js';
+import { Ack, isOutcome, outcomeIn, type Outcome } from '../listener/outcome.js';
 import type { CallState } from '../listener/call-state.js';
+import { withAddedRefusals } from './added-refusals.js';
 
 /** @returns undefined for an empty stream, which is a success */
 export const lastValueOf = (stream: Observable<unknown>): Promise<unknown> => lastValueFrom(stream, { defaultValue: undefined });
@@ -83,10 +83,7 @@ function membersOf(wrapper: unknown): unknown[] {
 function noteWrappedRefusal(wrappers: readonly unknown[], state: CallState, depth = 1): void {
   const members = wrappers.filter((one) => one !== state.methodValue).flatMap(membersOf);
   if (members.length === 0) return;
-  // The method's own outcomes are already in effect, and a wrapper may have rearranged or copied them.
-  const own: unknown[] = [state.outcome].flat();
-  const isAdded = (one: unknown) => isRefusal(one) && !(isCopiedOutcome(one) ? own.some(isRefusal) : own.includes(one));
-  const outcomes = members.map((member): unknown[] => [member].flat()).find((list) => list.some(isAdded));
+  const outcomes = members.map((member) => withAddedRefusals(state.outcome, [member].flat())).find((list) => list !== undefined);
   if (outcomes !== undefined) state.outcome = outcomes.length === 1 ? outcomes.find(isOutcome) : outcomes;
   else if (depth < WRAPPER_DEPTH_MAX) noteWrappedRefusal(members, state, depth + 1);
 }

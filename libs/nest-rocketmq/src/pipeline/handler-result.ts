@@ -1,5 +1,6 @@
 import type { CallState } from '../listener/call-state.js';
 import { isOutcome, outcomeIn } from '../listener/outcome.js';
+import { withAddedRefusals } from './added-refusals.js';
 import { originalError } from './original-error.js';
 
 interface Returned {
@@ -29,6 +30,8 @@ function withOutcomes(result: unknown): unknown {
  */
 function verdictOf({ outcome, caught }: CallState, last: unknown): unknown {
   if (outcome === undefined) return last;
+  if (caught === undefined && Array.isArray(outcome) && Array.isArray(last))
+    return withAddedRefusals(outcome, last) ?? withOutcomes(outcome);
   const overrules = (one: unknown) => isOutcome(one) && one !== outcome && (caught !== undefined || one.kind !== 'ack');
   return [last].flat().some(overrules) ? last : withOutcomes(outcome);
 }
