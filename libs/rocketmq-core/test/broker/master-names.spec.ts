@@ -298,6 +298,28 @@ describe('a master whose name was used by a broker with an empty store', () => {
     expect(received).toEqual([...early, ...diverted, ...backlog]);
     expect(files.existsSync('/store/displaced')).toBe(false);
   });
+
+  it.each(['an offset that its own client has set', 'a time'])('lets a new group start at %s', async (start) => {
+    const { broker, files } = await startBroker(A);
+    await scheduler.until(send('old', 3));
+    await scheduler.until(broker.stop(1000));
+    await scheduler.until((await startBroker(B)).broker.stop(1000));
+    const { clock } = await startBroker(A, {}, files);
+    await scheduler.advance(1000);
+    const from = { consumeFromWhere: 'CONSUME_FROM_TIMESTAMP', consumeTimestamp: clock.now() } as const;
+    const wanted = await scheduler.until(send('new', 2));
+
+    const instance = await scheduler.until(startClient());
+    const { groups, offsets } = instance.admin();
+    await scheduler.until(groups.createOrUpdate({ groupName: 'G' }, 'all'));
+    if (start !== 'a time') await scheduler.until(offsets.commit('G', { topic: 'T', brokerName: 'b', queueId: 0 }, 3));
+    const received: string[] = [];
+    const onMessage = ({ body }: { body: Buffer }) => void received.push(body.toString());
+    await scheduler.until(instance.pushConsumer({ ...from, group: 'G', subscriptions: new Map([['T', '*']]), onMessage }).start());
+    await scheduler.advance(30_000);
+    await scheduler.until(instance.shutdown(1000));
+    expect(received).toEqual(wanted);
+  });
 });
 
 describe('a broker that sends no claim', () => {

@@ -83,7 +83,7 @@ export class GroupPositions {
   acceptsCommit(peer: Peer, position: QueuePosition, queueOffset: number, isFromAdmin = false): boolean {
     if (this.options.consumers.find(position.group)?.members.has(peer.id) === true)
       return !this.isStale(peer, position, queueOffset) && (isFromAdmin || !this.undoesPops(position, queueOffset));
-    if (this.isUnchecked(peer, position) && queueOffset > this.resumeOffset(position))
+    if (!isFromAdmin && this.isUnchecked(peer, position) && queueOffset > this.resumeOffset(position))
       this.readerOf(peer, position).replacedOffset ??= this.resumeOffset(position);
     return true;
   }
