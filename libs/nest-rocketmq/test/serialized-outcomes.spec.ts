@@ -39,38 +39,21 @@ describe.each([
     expect(await fates.atLeast(1).finally(() => app.close())).toEqual([expected]);
   });
 
-  it("leaves the outcomes of a batch in effect when an interceptor's summary lists only the failures", async () => {
-    await cluster.createTopic('summed', 1);
-    const fates = new Arrivals<string>();
-    const observer: Observer = { ended: ({ fate }) => fates.add(fate) };
-    const summaryOf = (all: unknown[]) => ({ failed: all.filter((one) => one !== Ack) });
-    const summarizing: NestInterceptor = { intercept: (_context, next) => next.handle().pipe(map(summaryOf)) };
-    @Injectable()
-    class Listener {
-      @RocketMQListener({ topic: 'summed', group: 'summed', consumeFrom: 'first', batch: { size: 2 } })
-      @UseInterceptors(copying, summarizing)
-      take(payloads: number[]) {
-        return payloads.map((payload) => (payload === 1 ? Ack : Reject()));
-      }
-    }
-    const app = await cluster.application([Listener], { observers: [observer] });
-    await app.get(RocketMQTemplate).sendBatch('summed', [1, 2]);
-    expect((await fates.atLeast(2).finally(() => app.close())).toSorted()).toEqual(['consumed', 'dead letter']);
-  });
-
-  const same = (all: unknown[]) => all;
-  it.each([
-    ['a returned RetryException', 'mixed', new RetryException('busy'), same, ['dead letter', 'retry']],
-    ['an Ack that an interceptor omits', 'omitted', Ack, (all: unknown[]) => all.slice(1), ['consumed', 'dead letter']],
-    ["an interceptor's Retry", 'added', Ack, (all: unknown[]) => [Retry(), all[1]], ['dead letter', 'retry']],
-  ])('keeps %s next to a Reject in a batch', async (_name, topic, first, change, expected) => {
+  let batchCount = 0;
+  it.each<[string, unknown, (all: unknown[]) => unknown, string]>([
+    ['a returned RetryException', new RetryException('busy'), (all) => all, 'retry'],
+    ['an Ack that an interceptor omits', Ack, (all) => all.slice(1), 'consumed'],
+    ["an Ack that an interceptor's summary omits", Ack, (all) => ({ failed: all.slice(1) }), 'consumed'],
+    ["an interceptor's Retry", Ack, (all) => [Retry(), all[1]], 'retry'],
+  ])('keeps %s next to a Reject in a batch', async (_name, first, change, expected) => {
+    const topic = `batch-${(batchCount += 1)}`;
     await cluster.createTopic(topic, 1);
     const fates = new Arrivals<string>();
     const observer: Observer = { ended: ({ fate }) => fates.add(fate) };
     const changing: NestInterceptor = { intercept: (_context, next) => next.handle().pipe(map(change)) };
     @Injectable()
     class Listener {
-      @RocketMQListener({ topic, group: topic, consumeFrom: 'first', batch: { size: 2 } })
+      @RocketMQListener({ topic, group: topic, consumeFrom: 'first', batch: { size: 2, waitMs: 5000 } })
       @UseInterceptors(copying, changing)
       take(payloads: number[]) {
         return payloads.map((payload) => (payload === 1 ? first : Reject()));
@@ -78,6 +61,6 @@ describe.each([
     }
     const app = await cluster.application([Listener], { observers: [observer] });
     await app.get(RocketMQTemplate).sendBatch(topic, [1, 2]);
-    expect((await fates.atLeast(2).finally(() => app.close())).toSorted()).toEqual(expected);
+    expect((await fates.atLeast(2).finally(() => app.close())).toSorted()).toEqual([expected, 'dead letter'].toSorted());
   });
 });
