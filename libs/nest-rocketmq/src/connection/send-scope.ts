@@ -25,7 +25,7 @@ export interface SendScope {
   takesSends(): boolean;
   /**
    * Runs a send as part of the transaction. It calls `alone` instead if the transaction commits first.
-   * @param isObserved whether the application looks at the result, for a caller that does not give it the returned promise
+   * @param isObserved whether the application observes the result, for a caller that does not give it the returned promise
    */
   join<T>(
     sender: RocketMQConnection,

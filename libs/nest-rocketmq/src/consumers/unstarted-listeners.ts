@@ -87,7 +87,7 @@ export class UnstartedListeners {
     });
   }
 
-  // Only a warning: a transport with a connection of its own, or another application of the process, may serve the controllers.
+  // This is only a warning, because a standalone transport or another application in the process may serve the controllers.
   private warnIfUnconnected(): void {
     const names = this.unconnected.splice(0);
     if (names.length === 0 || this.transport.isConnected) return;

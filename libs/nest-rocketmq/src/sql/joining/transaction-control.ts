@@ -169,7 +169,7 @@ export class InnerTransactions {
     this.state.refuse('an inner transaction released its connection without committing. Commit it or roll it back before the release');
   }
 
-  /** On a connection of its own, MySQL would undo more after `SET autocommit = 0`, and less after a second BEGIN. */
+  /** On a dedicated connection, MySQL would roll back more after `SET autocommit = 0`, and less after a second BEGIN. */
   private checkRollbackExtent({ member: { inner, implicitChange }, frame }: Access): void {
     const change = inner?.committedChange ?? implicitChange;
     if (change === 'possible') this.warnOnce(`a stored procedure may have changed rows, and ${INEXACT_ROLLBACK}`);

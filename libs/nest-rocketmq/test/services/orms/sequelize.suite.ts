@@ -186,7 +186,7 @@ export function sequelizeDetails(world: World, url: () => string): void {
     }
     const rolledBack: unknown[] = [0, expect.stringContaining('no_room')];
 
-    it('rolls back if nobody looks at the result', async () => {
+    it('rolls back if the application ignores the result', async () => {
       expect(await placeOrder(false)).toEqual(rolledBack);
     });
 

@@ -99,7 +99,7 @@ export class NameClaim {
     if (ext.has(NAME_TAKEN)) this.giveUp(remark);
     this.assertHeld();
     if (code !== ResponseCode.SUCCESS) return;
-    // The members of a replica set take turns with one log.
+    // The members of a replica set share one commit log, so offsets stay valid after a failover.
     this.options.displacement.accepted(ext.has(NAME_REGAINED) && !this.options.isElected);
     this.term = Math.max(this.term, FIRST_TERM, MasterClaim.decode(ext.get(MASTER_CLAIM) ?? '{}').term);
   }
