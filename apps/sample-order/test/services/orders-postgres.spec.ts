@@ -66,7 +66,7 @@ describe('the order service on PostgreSQL', () => {
     await testing.stop();
   });
 
-  it('lives on when PostgreSQL ends its connections', async () => {
+  it('logs an error and accepts the next order after PostgreSQL terminates its connections', async () => {
     const service = await startShop({ DATABASE_URL: postgres.url });
     const place = () =>
       request(service.app.getHttpServer() as Parameters<typeof request>[0])
@@ -74,18 +74,22 @@ describe('the order service on PostgreSQL', () => {
         .send({ customer: 'ada', sku: 'book', quantity: 1 })
         .expect(201);
     await place();
-    const logged = new Promise<void>((resolve) =>
-      jest.spyOn(Logger.prototype, 'error').mockImplementation((message) => {
-        if (String(message).startsWith('PostgreSQL closed a connection')) resolve();
-      }),
-    );
+    const logError = jest.spyOn(Logger.prototype, 'error').mockImplementation(() => undefined);
+    // `pg` passes the error to the running statement instead of emitting it, and the outbox relay may be using any connection that is in the pool.
+    const pool = Reflect.get(service.app.get(Database).queries, '$client') as pg.Pool;
+    const [reserved, idle] = await Promise.all([pool.connect(), pool.connect()]);
+    idle.release();
+    const ended = new Promise((resolve) => reserved.once('end', resolve));
     const other = new pg.Client({ connectionString: postgres.url });
     await other.connect();
+    // With a timeout, the function waits until each backend has exited, so the next order cannot get a connection that is still closing.
     await other.query(
-      'SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()',
+      'SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()',
     );
     await other.end();
-    await logged;
+    await ended;
+    reserved.release();
+    expect(logError).toHaveBeenCalledWith(expect.stringMatching(/^PostgreSQL closed a connection/));
     await place();
     await service.stop();
     jest.restoreAllMocks();
