@@ -361,3 +361,27 @@ it('refuses a redrive to an ordered group whose first member is frozen', async (
     cluster.stop();
   }
 });
+
+it('waits only once for a frozen member when it redrives the dead letters of two brokers', async () => {
+  const cluster = await SimulatedCluster.start(1);
+  const { scheduler } = cluster;
+  try {
+    await cluster.addBroker(1);
+    const [member, { client, clock }] = [cluster.service(), cluster.service()];
+    await scheduler.until(member.consume({ onMessage: () => ({ deadLetter: true }) }));
+    await scheduler.until(client.start());
+    await cluster.send(2);
+    await scheduler.advance(10_000);
+    member.clock.pause();
+    const simulatedMsOf = async (brokerNames: string[]) => {
+      const startMs = clock.monotonic();
+      const { redriven } = await scheduler.until(client.deadLetters().redrive('billing', { brokerNames, from: 'first' }));
+      expect(redriven).toBe(brokerNames.length);
+      return clock.monotonic() - startMs;
+    };
+    const oneBrokerMs = await simulatedMsOf(['broker-a']);
+    expect(await simulatedMsOf(['broker-a', 'broker-b'])).toBeLessThan(1.5 * oneBrokerMs);
+  } finally {
+    cluster.stop();
+  }
+});
