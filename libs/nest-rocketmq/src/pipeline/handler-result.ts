@@ -1,5 +1,5 @@
 import type { CallState } from '../listener/call-state.js';
-import { isOutcome, outcomeIn } from '../listener/outcome.js';
+import { isOutcome, outcomeIn, withOutcomes } from '../listener/outcome.js';
 import { withAddedRefusals } from './added-refusals.js';
 import { originalError } from './original-error.js';
 
@@ -17,12 +17,6 @@ export type ReturnedResult =
 
 /** How one call of a handler has ended. */
 export type HandlerResult = ReturnedResult | { readonly kind: 'threw'; readonly error: Error };
-
-/** A RetryException that is returned instead of thrown must not consume its message, whether it stands alone or among the results of a batch. */
-function withOutcomes(result: unknown): unknown {
-  if (!Array.isArray(result)) return outcomeIn(result) ?? result;
-  return result.some(outcomeIn) ? result.map((one: unknown) => outcomeIn(one) ?? one) : result;
-}
 
 /**
  * The outcome of a filter replaces that of the method, and so does an interceptor's `Retry` or `Reject`. An interceptor that wraps every result, or
