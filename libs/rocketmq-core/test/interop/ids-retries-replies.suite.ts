@@ -49,18 +49,27 @@ export function idsRetriesAndReplies(server: ApacheKind, started: () => { cluste
     const { clients } = ours.instance.admin();
     const connections = (count: number) =>
       eventually(async () => (await clients.producers(cluster.brokerAddress)).get('asking')?.length === count);
-    try {
-      await Promise.all([responder.start(), asking.start(), leaving.start()]);
-      expect(await ask()).toBe('answer');
-      await leaving.shutdown();
-      expect(await ask()).toBe('answer');
+    const replaceConnection = async () => {
       // The broker would wait 10 s for an acknowledgement of the last reply that was lost in the cut.
       await eventually(() => responder.runningListeners === 0);
       const tellBroker = relay.cut();
       await connections(2);
       tellBroker();
       await connections(1);
+    };
+    try {
+      await Promise.all([responder.start(), asking.start(), leaving.start()]);
       expect(await ask()).toBe('answer');
+      await leaving.shutdown();
+      expect(await ask()).toBe('answer');
+      await replaceConnection();
+      expect(await ask()).toBe('answer');
+      // This time, the broker forgets the client before the response to the first heartbeat on the new connection arrives.
+      const deliverResponses = relay.holdResponses();
+      await replaceConnection();
+      const answer = ask();
+      deliverResponses();
+      expect(await answer).toBe('answer');
     } finally {
       await Promise.all([instance.shutdown(), responder.shutdown()]);
       relay.close();

@@ -1,14 +1,19 @@
 import { FakeClock } from '../../../testing/index.js';
 import { ReplyRenewal } from './reply-renewal.js';
 
-function afterLostConnection(waitingCount: number) {
+function afterLostConnection(waitingCount: number, broker: 'responding' | 'unreachable' | 'silent' = 'responding') {
   const clock = new FakeClock();
   const renewed: string[] = [];
   const renewal = new ReplyRenewal({
     clientId: 'client',
     groups: { producerGroups: ['shop'] },
     replies: { size: waitingCount },
-    heartbeats: { sessionAt: () => 2, beatAfter: (_, task) => task() },
+    remoting: { isConnected: () => broker !== 'unreachable' },
+    heartbeats: {
+      sessionAt: () => (broker === 'responding' ? 2 : undefined),
+      silenceAt: () => (broker === 'silent' ? 'timed out' : undefined),
+      beatAfter: (_, task) => task(),
+    },
     calls: { ignoresReasons: (address) => address === 'apache:1', unregister: (address) => Promise.resolve(void renewed.push(address)) },
     mqClientApiTimeoutMs: 3000,
     clock,
@@ -27,6 +32,10 @@ describe('ReplyRenewal', () => {
       counts.push(renewed.length);
     }
     expect(counts).toEqual([1, 1, 2, 3, 3]);
+  });
+
+  it.each(['unreachable', 'silent'] as const)('does not delay a request for a broker that is %s', (broker) => {
+    expect(afterLostConnection(1, broker).renewal.beforeRequest()).toBeUndefined();
   });
 
   it('keeps the registration while other requests wait, until a reply is missing', async () => {

@@ -1,3 +1,4 @@
+import type { RemotingClient } from '../../remoting/index.js';
 import { type Clock, waitAtMost } from '../../runtime/index.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import type { GroupTable } from '../instance/group-table.js';
@@ -8,7 +9,8 @@ interface ReplyRenewalParts {
   readonly clientId: string;
   readonly groups: Pick<GroupTable, 'producerGroups'>;
   readonly replies: Pick<ReplyTable, 'size'>;
-  readonly heartbeats: Pick<HeartbeatLoop, 'beatAfter' | 'sessionAt'>;
+  readonly remoting: Pick<RemotingClient, 'isConnected'>;
+  readonly heartbeats: Pick<HeartbeatLoop, 'beatAfter' | 'sessionAt' | 'silenceAt'>;
   readonly calls: Pick<BrokerCalls, 'unregister' | 'ignoresReasons'>;
   readonly mqClientApiTimeoutMs: number;
   readonly clock: Clock;
@@ -60,12 +62,18 @@ export class ReplyRenewal {
   renew(): void {
     const { heartbeats, clock } = this.parts;
     for (const [address, doubt] of this.doubts) {
-      // Without a session, the next heartbeat is a new registration in any case.
-      if (heartbeats.sessionAt(address) === undefined || clock.monotonic() - doubt.renewedMs < INTERVAL_MIN_MS) continue;
+      // If the client is not registered, the next heartbeat is a new registration in any case.
+      if (!this.mayBeRegisteredAt(address) || clock.monotonic() - doubt.renewedMs < INTERVAL_MIN_MS) continue;
       doubt.renewedMs = clock.monotonic();
       const renewal = heartbeats.beatAfter(address, () => this.unregister(address, doubt)).finally(() => this.running.delete(renewal));
       this.running.add(renewal);
     }
+  }
+
+  /** A broker registers the client before it responds to the heartbeat, so an open connection also counts, unless the broker is silent. */
+  private mayBeRegisteredAt(address: string): boolean {
+    const { remoting, heartbeats } = this.parts;
+    return heartbeats.sessionAt(address) !== undefined || (remoting.isConnected(address) && heartbeats.silenceAt(address) === undefined);
   }
 
   private doubt(address: string, durationMs: number): void {
