@@ -9,7 +9,7 @@ import { stripInternalMembers } from './internal-members.mjs';
 import { writeCommonjs } from './layers.mjs';
 import { filesUnder, isSource, projects } from './tree.mjs';
 
-// TypeScript 7 takes a quarter of the time, for which every install from git waits. ESLint and the Nest CLI need the API of TypeScript 6.
+// TypeScript 7 takes a quarter of the time, for which every install from git waits. TypeDoc and the Nest CLI need the API of TypeScript 6.
 const compiler = fileURLToPath(new URL('bin/tsc', import.meta.resolve('typescript/package.json')));
 const tsc = (...args) => execFileSync(process.execPath, [compiler, ...args], { stdio: 'inherit' });
 const isDeclaration = (path) => /\.d\.c?ts$/.test(path) || (statSync(path).isDirectory() && !path.endsWith('schematics'));

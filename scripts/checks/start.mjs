@@ -90,7 +90,7 @@ async function checkFirstStart(run) {
   const steps = run.output.match(/^.* took \d+ s$/gm) ?? [];
   if (steps.length !== 4 || run.output.includes('Mapped {')) throw new Error(`npm start prints other than its four steps:\n${run.output}`);
   console.log(steps.join('\n'));
-  const tools = ['jest', 'eslint', 'typescript'].filter((name) => existsSync(join(clone, 'node_modules', name)));
+  const tools = ['jest', 'oxlint', 'typescript'].filter((name) => existsSync(join(clone, 'node_modules', name)));
   if (tools.length > 0) throw new Error(`npm start has installed ${tools.join(', ')}`);
   await findOrderInConsole(run);
   assertNoWarnings(run.output);

@@ -312,7 +312,7 @@ describe('handlers of other kinds', () => {
       await cluster.createTopic(topic);
       const { Failing, failures, expected } = failing(topic, scopes[scope as keyof typeof scopes]);
       const app = await (setups[setup] as Start)(Failing);
-      for (const line of expected) await cluster.send(topic, ['{}'], { tags: line.split(':')[0] as string });
+      for (const line of expected) await cluster.send(topic, ['{}'], { tags: line.split(':')[0] });
       expect([...(await failures.atLeast(expected.length))].sort()).toEqual(expected);
       await app.close();
     });

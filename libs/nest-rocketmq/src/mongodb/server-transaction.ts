@@ -67,6 +67,7 @@ export class ServerTransaction {
     const sinceMs = clock.monotonic();
     // The server ends the transaction of a killed process after at most one and a half lifetimes.
     const endMs = sinceMs + 2 * lifetimeMs;
+    // oxlint-disable-next-line no-useless-assignment -- the rule overlooks the path through `catch` and `finally`
     for (let pauseMs = 5; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS)) {
       let isClaimed = false;
       try {

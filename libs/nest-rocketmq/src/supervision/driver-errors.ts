@@ -66,7 +66,7 @@ const CAUSES_MAX = 8;
 /** ORMs wrap the error of the driver in one that quotes the statement and its values. */
 function rootCause(thrown: unknown): DriverError {
   let error = Object(thrown) as DriverError;
-  for (let depth = 0; depth < CAUSES_MAX; depth += 1) error = (causeOf(error) as DriverError | undefined) ?? error;
+  for (let depth = 0; depth < CAUSES_MAX; depth += 1) error = causeOf(error) ?? error;
   return error;
 }
 
