@@ -35,6 +35,7 @@ import { type GatewayHost, gatewayHostOf } from './gateway-host.js';
 import { Parts } from './parts.js';
 import { holdLoop } from './pulling/hold-loop.js';
 import { requestPartsOf } from './request-parts.js';
+import { checkAddressee } from './requests/addressee.js';
 import { proxyRoutes } from './requests/proxy-port.js';
 import type { BrokerRoute, RequestParts } from './requests/serve.js';
 import { brokerRoutes, vipRoutes } from './requests/table.js';
@@ -381,11 +382,12 @@ export class Broker {
     });
   }
 
-  /** Clients with an old route must not use a replaced master. An elected one without a name still has to serve its replicas. */
+  /** Clients with an old route must not use another broker or a replaced master. An elected one without a name still has to serve its replicas. */
   private serviceCheck(): ServerHook {
-    const { assignment, registration } = this.parts;
+    const { assignment, config, registration } = this.parts;
     return {
-      before: () => {
+      before: (request) => {
+        checkAddressee(request, config.brokerName);
         if (this.isRetired) throw new RequestRejected(ResponseCode.SERVICE_NOT_AVAILABLE, HANDOVER_REMARK);
         if (assignment === undefined && registration.refusal !== undefined)
           throw new RequestRejected(ResponseCode.SERVICE_NOT_AVAILABLE, registration.refusal);

@@ -78,3 +78,6 @@ export const NOT_READY_REMARK = 'name server not ready';
 
 /** Part of the remark with which a stopping master of this project answers SERVICE_NOT_AVAILABLE. The request has had no effect. */
 export const HANDOVER_REMARK = 'the master is handing over to another replica';
+
+/** The start of the remark with which a broker of this project refuses a request that names another one. The request has had no effect. */
+export const WRONG_BROKER_REMARK = 'the request is for another broker';

@@ -167,7 +167,9 @@ export class BrokerLink {
     // The broker of this process cannot freeze alone. Watching its held requests would cost a route lookup each second.
     const place = onLate === undefined || cluster.localAt(address) === undefined ? this.running.add(running) : undefined;
     try {
-      const asked = this.remoting.invoke(address, command, header, { body, ext, timeoutMs: onLate ? timeoutMs + LATE_MS_MAX : timeoutMs });
+      // The name lets a broker that has received the address of another one refuse the request.
+      const named = { ...header, bname: brokerName };
+      const asked = this.remoting.invoke(address, command, named, { body, ext, timeoutMs: onLate ? timeoutMs + LATE_MS_MAX : timeoutMs });
       const answer = await (onLate ? this.inTime(asked, timeoutMs, onLate) : asked);
       code = answer.code;
       return answer;

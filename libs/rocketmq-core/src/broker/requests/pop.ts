@@ -23,6 +23,7 @@ import {
 import type { Reply, Request } from '../../remoting/index.js';
 import type { PopTerms, Receipt, Selection, Waiting } from '../pop/pop-calls.js';
 import type { QueuePosition } from '../offsets/queue-position.js';
+import { checkBrokerName } from './addressee.js';
 import { decodeRequestBody } from './request-body.js';
 import { serve, type RequestParts, type Requests } from './serve.js';
 import { anyBroker, masterOnly } from './served-by.js';
@@ -110,8 +111,9 @@ export const popRequests = {
     return { code: ResponseCode.SUCCESS };
   }),
 
-  BatchAckMessage: serve(BatchAckMessage, 'ack', atMaster, ({ body }, { pop }) => {
-    const { acks } = decodeRequestBody(decodeBatchAckMessageRequestBody, body);
+  BatchAckMessage: serve(BatchAckMessage, 'ack', atMaster, ({ body }, { pop, config }) => {
+    const { acks, brokerName } = decodeRequestBody(decodeBatchAckMessageRequestBody, body);
+    checkBrokerName(brokerName, config.brokerName);
     if (acks.length === 0) return { code: ResponseCode.NO_MESSAGE, remark: 'the batch has no acknowledgements' };
     if (acks.reduce((size, { b }) => size + b.length, 0) > ACK_BITS_SIZE_MAX)
       throw invalid(`the bit sets in the batch of acknowledgements exceed ${ACK_BITS_SIZE_MAX} bytes`);
