@@ -65,10 +65,14 @@ describe('a client with credentials', () => {
       code: ResponseCode.PULL_OFFSET_MOVED,
       header: { nextBeginOffset: 3, minOffset: 3, maxOffset: 9, suggestWhichBrokerId: 0 },
     };
-    broker.pull = (request) => (pulled.push(request.header.queueOffset) === 1 ? moved : hold(request));
+    broker.pull = (request) => {
+      if (request.header.queueOffset === 0) return moved;
+      pulled.push(request.header.queueOffset);
+      return hold(request);
+    };
     await client.pushConsumer({ group: 'C', subscriptions: new Map([['T', '*']]), onMessage: () => undefined }).start();
-    await eventually(() => pulled.length > 1);
-    expect(pulled).toEqual([0, 9]);
+    await eventually(() => pulled.length > 0);
+    expect(pulled).toEqual([9]);
   });
 
   it('names its namespaceV2 in every request, under the signature', async () => {

@@ -306,9 +306,11 @@ describe('shutdown', () => {
         const clock = new FakeClock();
         const client = new ClientInstance({ namesrvAddr: broker.namesrvAddr, clock });
         await client.start();
-        broker.unanswered.add(request);
         const member = kinds[kind]!(client);
         await member.start();
+        // The start itself waits for the group's offsets, so only the later requests stay unanswered.
+        broker.requests.length = 0;
+        broker.unanswered.add(request);
         const isAsked = () => broker.requests.includes(request);
         await eventually(() => isAsked() || broker.requests.some((name) => name.endsWith('PULL_MESSAGE')));
         const ended = member.shutdown(500);

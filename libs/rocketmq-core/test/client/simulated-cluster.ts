@@ -1,4 +1,4 @@
-import { Broker } from '../../src/broker/index.js';
+import { Broker, type BrokerConfig } from '../../src/broker/index.js';
 import { ClientInstance, type PushConsumer, type PushConsumerOptions } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { type Logger, silentLogger, sleep, type Timer } from '../../src/runtime/index.js';
@@ -42,8 +42,11 @@ export class SimulatedCluster {
   private readonly services: Service[] = [];
   private readonly operator = this.service();
 
-  static async start(queueCount: number): Promise<SimulatedCluster> {
-    const cluster = new SimulatedCluster();
+  private constructor(private readonly config: Partial<BrokerConfig>) {}
+
+  /** @param config further settings of every broker */
+  static async start(queueCount: number, config: Partial<BrokerConfig> = {}): Promise<SimulatedCluster> {
+    const cluster = new SimulatedCluster(config);
     await cluster.scheduler.until(cluster.boot(queueCount));
     return cluster;
   }
@@ -143,6 +146,7 @@ export class SimulatedCluster {
       messageDelayLevel: LEVELS,
       rebalanceLockMaxLiveTime: 4000,
       scrubBytesPerSecond: 0,
+      ...this.config,
     };
     const process = new IdleServer(this.scheduler);
     await new Broker({ ...this.runtime(process, host), config }).start();

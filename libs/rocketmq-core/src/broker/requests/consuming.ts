@@ -113,6 +113,7 @@ export const consumingRequests = {
     }
     assertOffset(commitOffset);
     const position = { group, topic, queueId };
+    if (header.ifAbsent === true && offsets.query(position) >= 0) return { code: ResponseCode.SUCCESS };
     if (ext.has(FROM_ADMIN)) {
       if (needsReset(peer, position, commitOffset, broker)) return commitAsReset(position, commitOffset, broker);
     } else if (!resets.admitCommit(peer, position, commitOffset)) return { code: ResponseCode.SUCCESS, remark: RESET_NEEDED_REMARK };

@@ -1,10 +1,13 @@
-import { OperationFailed } from '../../base/index.js';
+import { messageOf, OperationFailed } from '../../base/index.js';
+import type { MessageQueue } from '../../protocol/index.js';
 import type { Clock } from '../../runtime/index.js';
+import type { ConsumeFromWhere } from '../config/consumer-options.js';
 import { isNoPermission } from '../errors.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import type { ConsumerMembership } from '../instance/membership.js';
 import type { RouteFinder } from '../instance/route-finder.js';
 import type { RouteTable } from '../instance/route-table.js';
+import { queueText } from '../message-queues.js';
 import type { GroupOffsets } from '../offsets/group-offsets.js';
 import { ProblemTable } from '../problems/problem-table.js';
 import { checkFilters, type FilterCheckParts } from './filter-check.js';
@@ -12,11 +15,16 @@ import type { ConsumerState, GroupConsumer } from './group-consumer.js';
 import { GroupPeers } from './members/group-peers.js';
 import { outlastHeldPops } from './pop/pop-filter.js';
 import { ShutdownTime } from './shutdown-time.js';
-import { FirstQueues } from './start-position.js';
+import { DEFAULT_START_AGE_MS, FirstQueues, storeStart } from './start-position.js';
 import type { Subscription } from './subscription-table.js';
 
 interface LifecycleParts extends Omit<FilterCheckParts, 'group' | 'timeoutMs'> {
-  readonly settings: { readonly group: string; readonly messageModel?: string; readonly consumeFromWhere: string };
+  readonly settings: {
+    readonly group: string;
+    readonly messageModel?: string;
+    readonly consumeFromWhere: ConsumeFromWhere;
+    readonly consumeTimestamp?: number | undefined;
+  };
   readonly calls: BrokerCalls;
   readonly table: RouteTable;
   readonly routes: Pick<RouteFinder, 'watch' | 'refresh' | 'onChange'>;
@@ -25,11 +33,11 @@ interface LifecycleParts extends Omit<FilterCheckParts, 'group' | 'timeoutMs'> {
   readonly clock: Clock;
 }
 
-type Consumer = Pick<GroupConsumer, 'group' | 'rebalance'> & { readonly subscribed: readonly Subscription[] };
+type Consumer = Pick<GroupConsumer, 'group' | 'rebalance'> & { readonly subscribed: readonly Subscription[]; readonly startedAt: number };
 
 interface StartSteps {
   readonly pops?: boolean;
-  readonly offsets?: GroupOffsets;
+  readonly offsets: GroupOffsets;
   /** Runs when the routes are known, before the consumer joins its group. Runs again when a failed start is repeated. */
   readonly prepare: () => Promise<unknown>;
   /** Starts the loops. It is synchronous, so that no shutdown can come between the change of state and their start. */
@@ -79,8 +87,8 @@ export class ConsumerLifecycle {
       await parts.membership.join();
       this.assertStarting();
       this.peers.start();
-      await Promise.all(consumer.subscribed.map(({ topic }) => this.noteEnds(topic)));
-      if (offsets !== undefined) await this.saveEnds(offsets);
+      const topics = consumer.subscribed.map(({ topic }) => topic);
+      await this.storeStarts(topics, offsets, consumer.startedAt);
       if (pops) await outlastHeldPops(this.peers.all, parts);
       this.assertStarting();
     } catch (error) {
@@ -118,22 +126,23 @@ export class ConsumerLifecycle {
     if (this.watches.has(topic)) this.firstQueues.note(topic, table.subscribeQueues(topic), clock.now());
   }
 
-  /** Queues are taken in the background, and by then their ends may lie behind messages that were sent after the subscription. */
-  async noteEnds(topic: string): Promise<void> {
-    const { settings, table, calls, callTimeoutMs: timeoutMs } = this.parts;
-    const { group, messageModel, consumeFromWhere } = settings;
-    if (messageModel !== 'BROADCASTING' || consumeFromWhere !== 'CONSUME_FROM_LAST_OFFSET') return;
-    await Promise.all(table.subscribeQueues(topic).map((queue) => this.firstQueues.noteEnd(queue, { group, calls, table, timeoutMs })));
-  }
-
-  /** If a broadcasting consumer stops before it has taken its queues, its next run must still begin where this one has. */
-  private async saveEnds(offsets: GroupOffsets): Promise<void> {
-    const topics = this.consumer.subscribed.filter(({ topic }) => offsets.wasConsumedBefore?.(topic) === false);
-    for (const queue of topics.flatMap(({ topic }) => this.parts.table.subscribeQueues(topic))) {
-      const end = this.firstQueues.endOf(queue);
-      if (end !== 'end' && 'offset' in end) offsets.set(queue, end.offset);
-    }
-    if (topics.length > 0) await offsets.commitAll();
+  /**
+   * Stores where the group starts in the queues of these topics. Queues are taken in the background, or by another member, or after a restart.
+   * A broker that does not answer does not prevent the start.
+   * @param nowMs the time from which the default of `consumeTimestamp` counts
+   */
+  async storeStarts(topics: readonly string[], offsets: GroupOffsets, nowMs: number): Promise<void> {
+    const { settings, table, calls, callTimeoutMs: timeoutMs, logger } = this.parts;
+    const { group, consumeFromWhere, consumeTimestamp = nowMs - DEFAULT_START_AGE_MS } = settings;
+    const { firstQueues } = this;
+    const parts = { group, consumeFromWhere, consumeTimestamp, offsets, firstQueues, calls, table, timeoutMs };
+    const storeIn = (queue: MessageQueue) =>
+      storeStart(queue, parts).catch((error: unknown) => {
+        firstQueues.noteMissed(queue);
+        logger.log('debug', 'failed to store the start offset of a queue', { group, queue: queueText(queue), error: messageOf(error) });
+      });
+    await Promise.all(topics.flatMap((topic) => table.subscribeQueues(topic)).map(storeIn));
+    if (settings.messageModel === 'BROADCASTING') await offsets.commitAll();
   }
 
   unwatch(topic: string): void {

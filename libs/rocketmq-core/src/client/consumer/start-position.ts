@@ -8,51 +8,52 @@ import { queueKey } from '../message-queues.js';
 import type { GroupOffsets } from '../offsets/group-offsets.js';
 import { PulledPositions } from './pulled-positions.js';
 
-export interface StartPositionParts {
+interface FirstPositionParts {
   readonly group: string;
   readonly consumeFromWhere: ConsumeFromWhere;
   /** Milliseconds since the epoch. */
   readonly consumeTimestamp: number;
-  readonly offsets: Pick<GroupOffsets, 'fetch' | 'read' | 'set' | 'commit' | 'wasConsumedBefore'>;
+  readonly offsets: Pick<GroupOffsets, 'wasConsumedBefore'>;
   readonly calls: Pick<BrokerCalls, 'maxOffset' | 'searchOffset' | 'pull'>;
   readonly table: Pick<RouteTable, 'readAddress'>;
   readonly timeoutMs: number;
   readonly firstQueues: Pick<FirstQueues, 'appearedAfter' | 'endOf'>;
+}
+
+export interface StartPositionParts extends FirstPositionParts {
+  readonly offsets: Pick<GroupOffsets, 'fetch' | 'read' | 'set' | 'commit' | 'wasConsumedBefore'>;
   /** Whether the consumer still wants the queue. Another consumer may have it by now. */
   readonly isWanted: () => boolean;
 }
 
-type PositionParts = Pick<StartPositionParts, 'group' | 'calls' | 'table' | 'timeoutMs'>;
+interface StoreStartParts extends FirstPositionParts {
+  readonly offsets: Pick<GroupOffsets, 'fetch' | 'storeFirst' | 'wasConsumedBefore'>;
+}
+
+type PositionParts = Pick<FirstPositionParts, 'group' | 'calls' | 'table' | 'timeoutMs'>;
 
 /** Default of `consumeTimestamp`: this long before the start. As Java: DefaultMQPushConsumer.consumeTimestamp. */
 export const DEFAULT_START_AGE_MS = 30 * 60_000;
-/** A broadcasting consumer starts this long before its subscription in a queue whose end it could not read, because clocks differ. */
+/** A consumer starts this long before its subscription in a queue whose end it could not read, because clocks differ. */
 const CLOCK_MARGIN_MS = 10_000;
 
-type Position = 'end' | { readonly atMs: number } | { readonly offset: number };
-
-/** The queues that each topic had when a consumer subscribed to it, and for a broadcasting consumer also their ends. */
+/** The queues that each topic had when a consumer subscribed to it, each with the place at which a group without an offset starts. */
 export class FirstQueues {
-  private readonly topics = new Map<string, { readonly atMs: number; readonly ends: Map<string, Position> }>();
+  private readonly topics = new Map<string, { readonly atMs: number; readonly ends: Map<string, number | 'end'> }>();
 
   /** Only the first call for a topic counts. */
   note(topic: string, queues: readonly MessageQueue[], atMs: number): void {
-    if (!this.topics.has(topic))
-      this.topics.set(topic, { atMs, ends: new Map<string, Position>(queues.map((queue) => [queueKey(queue), 'end'])) });
+    if (!this.topics.has(topic)) this.topics.set(topic, { atMs, ends: new Map(queues.map((queue) => [queueKey(queue), 'end'])) });
   }
 
-  /** Records where a queue ends now. If its broker does not tell, that position is later found by time. */
-  async noteEnd(queue: MessageQueue, parts: PositionParts): Promise<void> {
+  /** The start in this queue could not be stored at the subscription. Its end moves on, so the position is later found by time. */
+  noteMissed(queue: MessageQueue): void {
     const first = this.topics.get(queue.topic);
-    const key = queueKey(queue);
-    if (first?.ends.get(key) !== 'end') return;
-    await positionAt('end', queue, parts).then(
-      (offset) => first.ends.set(key, { offset }),
-      () => first.ends.set(key, { atMs: first.atMs - CLOCK_MARGIN_MS }),
-    );
+    if (first?.ends.has(queueKey(queue)) === true) first.ends.set(queueKey(queue), first.atMs - CLOCK_MARGIN_MS);
   }
 
-  endOf(queue: MessageQueue): Position {
+  /** @returns `end`, or the time that stands for it, in milliseconds since the epoch */
+  endOf(queue: MessageQueue): number | 'end' {
     return this.topics.get(queue.topic)?.ends.get(queueKey(queue)) ?? 'end';
   }
 
@@ -65,6 +66,24 @@ export class FirstQueues {
     const first = this.topics.get(queue.topic);
     return first?.ends.has(queueKey(queue)) === false ? first.atMs : undefined;
   }
+}
+
+/**
+ * Gives a group without an offset its start in a queue, whichever member will own the queue. Later, the end may lie behind messages that were sent
+ * after the subscription.
+ *
+ * Invariant: the position is read before the last check for an offset. It therefore precedes the first commit of any member, and with it every
+ * message that was sent after that member had started.
+ * @throws CallRefused, OperationFailed
+ */
+export async function storeStart(queue: MessageQueue, parts: StoreStartParts): Promise<void> {
+  const { offsets, consumeFromWhere } = parts;
+  const isCommitted = async () => (await offsets.fetch(queue, true)) !== undefined;
+  if (isSameNextTime(queue, parts) || (await isCommitted())) return;
+  const position = await firstPosition(queue, parts);
+  // Brokers start a group at the beginning of a young queue. That is stored too, because the queue may be old when the group returns.
+  const chosen = position > 0 && consumeFromWhere === 'CONSUME_FROM_LAST_OFFSET' ? await offsets.fetch(queue) : undefined;
+  if (!(await isCommitted())) await offsets.storeFirst(queue, chosen ?? position);
 }
 
 /**
@@ -99,10 +118,10 @@ function adopt(queue: MessageQueue, position: number, { offsets }: StartPosition
   return position;
 }
 
-const isSameNextTime = ({ topic }: MessageQueue, { consumeFromWhere }: StartPositionParts): boolean =>
+const isSameNextTime = ({ topic }: MessageQueue, { consumeFromWhere }: FirstPositionParts): boolean =>
   consumeFromWhere === 'CONSUME_FROM_FIRST_OFFSET' || isRetryTopic(topic);
 
-async function firstPosition(queue: MessageQueue, parts: StartPositionParts): Promise<number> {
+async function firstPosition(queue: MessageQueue, parts: FirstPositionParts): Promise<number> {
   const { consumeFromWhere, consumeTimestamp } = parts;
   // This group sent back every message of its retry topic, so it consumes all of them. With CONSUME_FROM_TIMESTAMP, Java starts at the end and loses
   // the messages that were sent back before the first commit.
@@ -116,9 +135,7 @@ async function firstPosition(queue: MessageQueue, parts: StartPositionParts): Pr
       if (subscribedAt !== undefined) return positionAt(subscribedAt - DEFAULT_START_AGE_MS, queue, parts);
       // The earlier run stored offsets for all queues that it knew, so this queue was added later.
       if (parts.offsets.wasConsumedBefore?.(queue.topic) === true) return 0;
-      const end = parts.firstQueues.endOf(queue);
-      if (end === 'end') return positionAt(end, queue, parts);
-      return 'offset' in end ? end.offset : positionAt(end.atMs, queue, parts);
+      return positionAt(parts.firstQueues.endOf(queue), queue, parts);
     }
     case 'CONSUME_FROM_FIRST_OFFSET':
       // If the broker has deleted the first messages, its answer to the first pull names the offset to continue from.

@@ -34,6 +34,12 @@ export interface GroupOffsets {
   commit(queue: MessageQueue): Promise<void>;
   /** As `commit`, but fails when the offset is not stored. @throws OperationFailed */
   store(queue: MessageQueue): Promise<void>;
+  /**
+   * Stores the start of a group that has no offset in the queue, even if another member owns the queue. Offsets in a file are written by the next
+   * commit.
+   * @throws CallRefused, OperationFailed
+   */
+  storeFirst(queue: MessageQueue, offset: number): Promise<void>;
   commitAll(): Promise<void>;
   /** For offsets that no broker can check. @returns false when the pull offset stems from a deleted topic of the same name */
   readonly acceptsPull?: ((queue: MessageQueue, pulled: PulledLog) => boolean) | undefined;

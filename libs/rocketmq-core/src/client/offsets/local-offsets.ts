@@ -90,6 +90,12 @@ export class LocalOffsets extends OffsetTable implements GroupOffsets {
     await this.save();
   }
 
+  storeFirst(queue: MessageQueue, offset: number): Promise<void> {
+    this.set(queue, offset);
+    this.update(queue, offset);
+    return Promise.resolve();
+  }
+
   async commitAll(): Promise<void> {
     for (const { queue, offset } of this.all) this.update(queue, offset);
     await this.save().catch((error: unknown) => this.warn(error));

@@ -47,6 +47,11 @@ export class RemoteOffsets extends OffsetTable implements GroupOffsets {
     await this.send(queue, (address, offset) => calls.commitOffset(address, { group, queue }, offset, { timeoutMs: CALL_TIMEOUT_MS }));
   }
 
+  async storeFirst(queue: MessageQueue, offset: number): Promise<void> {
+    const { calls, group } = this.parts;
+    await calls.commitOffset(await this.addressOf(queue), { group, queue, ifAbsent: true }, offset, { timeoutMs: CALL_TIMEOUT_MS });
+  }
+
   /** Sends every offset without waiting for answers: the next round repeats what was lost. As Java: persistAll. */
   async commitAll(): Promise<void> {
     const { calls, group } = this.parts;

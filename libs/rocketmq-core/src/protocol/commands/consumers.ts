@@ -100,6 +100,8 @@ export const UpdateConsumerOffset = defineCommand({
     topic: required(topic),
     queueId: required(int),
     commitOffset: required(offset),
+    // An extension for the start of a new group: an offset that another member has committed meanwhile stays. Apache ignores the field.
+    ifAbsent: optional(boolean),
     ...topicFields,
   },
   response: {},

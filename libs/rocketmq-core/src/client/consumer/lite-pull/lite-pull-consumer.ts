@@ -163,7 +163,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
     this.lifecycle.peers.refresh();
     await this.lifecycle.watch(topic);
     await this.parts.membership.announce();
-    await this.lifecycle.noteEnds(topic);
+    await this.lifecycle.storeStarts([topic], this.parts.offsets, this.parts.clock.now());
     this.rebalance();
   }
 

@@ -17,7 +17,7 @@ import { RemoteOffsets } from '../../offsets/remote-offsets.js';
 import { limitedQueue, type Obstacle } from '../../problems/obstacles.js';
 import type { GroupPeers } from '../members/group-peers.js';
 import { type PopChoice, PopFilter } from './pop-filter.js';
-import { DEFAULT_START_AGE_MS, type FirstQueues, startPosition } from '../start-position.js';
+import { DEFAULT_START_AGE_MS, type FirstQueues, storeStart } from '../start-position.js';
 import type { Subscription } from '../subscription-table.js';
 import type { Lease, LeaseCalls, LeaseCallsParts } from './lease-calls.js';
 import { poppedMessages } from './pop-answer.js';
@@ -57,11 +57,11 @@ const popUnsupported = (address: string) =>
 export const brokersWith = (queues: readonly MessageQueue[]): ReadonlySet<string> => new Set(queues.map(({ brokerName }) => brokerName));
 
 /**
- * Prepares the sources of a consumer that starts. Other failures than the one below do not prevent the start: the first POP prepares again.
+ * Checks the sources of a consumer that starts. Other failures than the one below do not prevent the start: the first POP checks again.
  * @throws CallRefused with code 3 when a server cannot serve POP
  */
-export async function prepareAll(sources: readonly PopSource[]): Promise<void> {
-  const results = await Promise.allSettled(sources.map((source) => source.prepare()));
+export async function checkPopSupport(sources: readonly PopSource[]): Promise<void> {
+  const results = await Promise.allSettled(sources.map((source) => source.checkSupport()));
   for (const result of results) if (result.status === 'rejected' && lacksPop(result.reason)) throw result.reason;
 }
 
@@ -73,6 +73,7 @@ export class PopSource {
   private readonly filter: PopFilter;
   /** One object for each queue, so that a `QueueMap` builds its key once. */
   private readonly knownQueues = new Map<number, MessageQueue>();
+  private isSupported = false;
   private isPrepared = false;
   /** Stays the same until an answer arrives: for a repeated id an ordered queue hands out the same messages, instead of waiting for their deadline. */
   private attemptId: string | undefined;
@@ -90,16 +91,22 @@ export class PopSource {
     return this.parts.table.subscribeQueues(this.subscription.topic).filter(({ brokerName }) => brokerName === this.brokerName);
   }
 
-  /** Checks that the broker serves POP, and gives a new group its start offsets there. @throws CallRefused, OperationFailed */
-  async prepare(): Promise<void> {
-    if (this.isPrepared) return;
-    await this.checkSupport(await this.master());
-    const { settings, callTimeoutMs: timeoutMs } = this.parts;
-    const { group, consumeFromWhere } = settings;
-    const offsets = new StartOffsets({ ...this.parts, group });
-    const position = { ...this.parts, group, consumeFromWhere, consumeTimestamp: this.startAt, offsets, timeoutMs, isWanted: () => true };
-    if (consumeFromWhere !== 'CONSUME_FROM_FIRST_OFFSET') await Promise.all(this.queues.map((queue) => startPosition(queue, position)));
-    this.isPrepared = true;
+  /** POLLING_INFO exists wherever POP works, and takes no message. @throws CallRefused, OperationFailed */
+  async checkSupport(): Promise<void> {
+    if (this.isSupported) return;
+    const address = await this.master();
+    const { settings, calls, callTimeoutMs: timeoutMs } = this.parts;
+    const header = { consumerGroup: settings.group, topic: this.subscription.topic, queueId: -1, bname: this.brokerName };
+    this.isSupported = await calls.ask(address, PollingInfo, header, { timeoutMs }).then(
+      ({ version }) => version >= VersionGate.POP_CONSUMERS,
+      (error: unknown) => {
+        // A user who may consume need not be allowed to ask this. The POP tells what else is missing.
+        if (isNoPermission(error)) return true;
+        if (lacksPop(error)) return false;
+        throw error;
+      },
+    );
+    if (!this.isSupported) throw popUnsupported(address);
   }
 
   /**
@@ -173,20 +180,19 @@ export class PopSource {
     };
   }
 
-  /** POLLING_INFO exists wherever POP works, and takes no message. */
-  private async checkSupport(address: string): Promise<void> {
-    const { settings, calls, callTimeoutMs: timeoutMs } = this.parts;
-    const header = { consumerGroup: settings.group, topic: this.subscription.topic, queueId: -1, bname: this.brokerName };
-    const isSupported = await calls.ask(address, PollingInfo, header, { timeoutMs }).then(
-      ({ version }) => version >= VersionGate.POP_CONSUMERS,
-      (error: unknown) => {
-        // A user who may consume need not be allowed to ask this. The POP tells what else is missing.
-        if (isNoPermission(error)) return true;
-        if (lacksPop(error)) return false;
-        throw error;
-      },
-    );
-    if (!isSupported) throw popUnsupported(address);
+  /**
+   * The start of the consumer has stored the offsets of a new group, unless this broker was absent then. Without an offset, a POP would begin at
+   * the first message.
+   */
+  private async prepare(): Promise<void> {
+    if (this.isPrepared) return;
+    await this.checkSupport();
+    const { settings, callTimeoutMs: timeoutMs } = this.parts;
+    const { group, consumeFromWhere } = settings;
+    const offsets = new RemoteOffsets({ ...this.parts, group });
+    const position = { ...this.parts, group, consumeFromWhere, consumeTimestamp: this.startAt, offsets, timeoutMs };
+    await Promise.all(this.queues.map((queue) => storeStart(queue, position)));
+    this.isPrepared = true;
   }
 
   private refusal(address: string, answer: { readonly code: number; readonly remark: string | undefined }): CallRefused {
@@ -199,12 +205,5 @@ export class PopSource {
 
   private master(): Promise<string> {
     return needMaster({ brokerName: this.brokerName, topic: this.subscription.topic }, this.parts);
-  }
-}
-
-/** A start offset that the broker has not stored is an error here: the first POP would begin at the first message instead. */
-class StartOffsets extends RemoteOffsets {
-  override commit(queue: MessageQueue): Promise<void> {
-    return this.store(queue);
   }
 }

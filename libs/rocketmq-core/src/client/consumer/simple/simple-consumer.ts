@@ -8,6 +8,7 @@ import { subscriptionData } from '../../instance/group-table.js';
 import type { ConsumerMembership } from '../../instance/membership.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import type { ReceivedMessage } from '../../message-types.js';
+import { RemoteOffsets } from '../../offsets/remote-offsets.js';
 import type { Attempts, ReceiveProblem } from '../../problems/problem-table.js';
 import { RebalanceLoop } from '../../rebalance/rebalance-loop.js';
 import { messageIdOf, receivedMessage } from '../../received-message.js';
@@ -16,7 +17,7 @@ import { ConsumerLifecycle, SHUTDOWN_MS } from '../consumer-lifecycle.js';
 import { clientProperties } from '../client-properties.js';
 import type { ConsumerState, GroupConsumer } from '../group-consumer.js';
 import { type Lease, LeaseCalls } from '../pop/lease-calls.js';
-import { brokersWith, PopSource, type PopSourceParts, prepareAll } from '../pop/pop-source.js';
+import { brokersWith, checkPopSupport, PopSource, type PopSourceParts } from '../pop/pop-source.js';
 import type { Redelivery } from '../push/delivery/redelivery.js';
 import { routeObstacle } from '../route-check.js';
 import type { ShutdownTime } from '../shutdown-time.js';
@@ -101,9 +102,10 @@ export class SimpleConsumer implements GroupConsumer {
   start(): Promise<void> {
     return this.lifecycle.start({
       pops: true,
+      offsets: new RemoteOffsets({ ...this.parts, group: this.group }),
       prepare: () => {
         this.followBrokers();
-        return prepareAll(this.sources);
+        return checkPopSupport(this.sources);
       },
       run: () => this.routeChecks.start(),
     });

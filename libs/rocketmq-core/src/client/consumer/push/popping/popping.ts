@@ -8,7 +8,7 @@ import type { AppliedShare } from '../../../rebalance/rebalance-loop.js';
 import { CACHE_MIB } from '../../cache-budget.js';
 import type { GroupPeers } from '../../members/group-peers.js';
 import { LeaseCalls } from '../../pop/lease-calls.js';
-import { brokersWith, PopSource, type PopSourceParts, prepareAll } from '../../pop/pop-source.js';
+import { brokersWith, checkPopSupport, PopSource, type PopSourceParts } from '../../pop/pop-source.js';
 import type { Subscription } from '../../subscription-table.js';
 import type { ConsumeFigures } from '../delivery/consume-figures.js';
 import type { Delivery } from '../delivery/delivery.js';
@@ -104,7 +104,7 @@ export class Popping {
     this.prepared = subscribed
       .filter(({ topic }) => this.has(topic))
       .flatMap((one) => [...brokersWith(table.subscribeQueues(one.topic))].map((name) => new PopSource(one, name, this.sourceParts)));
-    await prepareAll(this.prepared);
+    await checkPopSupport(this.prepared);
   }
 
   start(): void {

@@ -1,0 +1,94 @@
+import type { PushConsumerOptions, ReceivedMessage } from '../../src/client/index.js';
+import { SimulatedCluster } from './simulated-cluster.js';
+
+let cluster: SimulatedCluster;
+afterEach(() => cluster.stop());
+
+/** No message counts as being in memory, so a new group starts at the end, as it does once retention has deleted the first message. */
+const OLD_QUEUES = { accessMessageInMemoryMaxRatio: 0 };
+const QUEUE = { topic: 'orders', brokerName: 'broker-a', queueId: 0 };
+const LATER_IDS = [100, 101, 102, 103, 104, 105, 106, 107];
+const modes = Object.entries<Partial<PushConsumerOptions>>({
+  concurrent: {},
+  orderly: { orderly: true },
+  popping: { loadBalancing: 'message' },
+  broadcasting: { messageModel: 'BROADCASTING' },
+});
+
+function listener(mode: Partial<PushConsumerOptions>) {
+  const ids: number[] = [];
+  const onMessage = ({ body }: ReceivedMessage) => void ids.push(Number(body.toString()));
+  const options: Partial<PushConsumerOptions> = { consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET', ...mode, onMessage };
+  const received = async () => {
+    await cluster.scheduler.advance(15_000, () => ids.length >= LATER_IDS.length);
+    return ids.sort((a, b) => a - b);
+  };
+  return { options, received };
+}
+
+const sendLater = () => cluster.send(LATER_IDS.length, { first: 100 });
+
+describe('a new group on an old topic', () => {
+  beforeEach(async () => {
+    cluster = await SimulatedCluster.start(2, OLD_QUEUES);
+    await cluster.send(8);
+  });
+
+  it.each(modes)('receives what is sent after its %s consumer has started and stopped at once', async (_, mode) => {
+    const { options, received } = listener(mode);
+    const { consume } = cluster.service();
+    await cluster.scheduler.until(consume(options).then((consumer) => consumer.shutdown()));
+    await sendLater();
+    await cluster.scheduler.until(consume(options));
+    expect(await received()).toEqual(LATER_IDS);
+  });
+
+  it('keeps the time of its first start if each process asks for the current time', async () => {
+    const { options, received } = listener({ consumeFromWhere: 'CONSUME_FROM_TIMESTAMP' });
+    const { consume, clock } = cluster.service();
+    await cluster.scheduler.advance(1000);
+    await cluster.scheduler.until(consume({ ...options, consumeTimestamp: clock.now() }).then((consumer) => consumer.shutdown()));
+    await sendLater();
+    await cluster.scheduler.advance(1000);
+    await cluster.scheduler.until(consume({ ...options, consumeTimestamp: clock.now() }));
+    expect(await received()).toEqual(LATER_IDS);
+  });
+
+  it('receives what is sent after a running lite pull consumer has subscribed and stopped at once', async () => {
+    const { options, received } = listener({});
+    const { client, consume } = cluster.service();
+    const consumer = client.litePullConsumer({ group: 'billing' });
+    await cluster.scheduler.until(client.start().then(() => consumer.start()));
+    await cluster.scheduler.until(consumer.subscribe('orders').then(() => consumer.shutdown()));
+    await sendLater();
+    await cluster.scheduler.until(consume(options));
+    expect(await received()).toEqual(LATER_IDS);
+  });
+
+  it.each(modes)('receives what is sent to a broker that was silent when its %s consumer started', async (_, mode) => {
+    const other = await cluster.addBroker(2);
+    await cluster.send(8);
+    await cluster.scheduler.advance(15_000);
+    other.pause();
+    const { options, received } = listener(mode);
+    await cluster.scheduler.until(cluster.service().consume(options));
+    other.resume();
+    await sendLater();
+    expect(await received()).toEqual(LATER_IDS);
+  });
+
+  it('keeps the start of its first member when a slower member stores a later one', async () => {
+    const { client, consume } = cluster.service();
+    await cluster.scheduler.until(consume(listener({}).options).then((consumer) => consumer.shutdown()));
+    await sendLater();
+    const committed = () => cluster.scheduler.until(client.admin().offsets.consumerOffset('billing', QUEUE));
+    const start = await committed();
+    const end = await cluster.scheduler.until(client.admin().offsets.max(QUEUE));
+    const storing = client['calls'].commitOffset('10.0.0.1:10911', { group: 'billing', queue: QUEUE, ifAbsent: true }, end, {
+      timeoutMs: 1000,
+    });
+    await cluster.scheduler.until(storing);
+    expect(start).toBeLessThan(end);
+    expect(await committed()).toBe(start);
+  });
+});
