@@ -1,4 +1,5 @@
 // Has the servers of a release write two stores, of which one is closed in order and one killed, and a backup and an export. Reads them with the release.
+import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -53,6 +54,15 @@ async function startFilled(clone, core, folder) {
   return { nameServer, broker, instance };
 }
 
+const TIMER_LOG_END_AT = 464;
+
+/** Since format 9, the files of both kinds of delay record the end of the commit log, by which a broker recognizes a copy of a running store. */
+function assertHasLogEnds(folder) {
+  const read = (name) => readFileSync(join(folder, 'config', name));
+  assert.ok(read('timercheck').readBigInt64BE(TIMER_LOG_END_AT) > 0n, 'timercheck lacks commitLogEnd');
+  assert.match(read('delayOffset.json').toString(), /"commitLogEnd": ?[1-9]/);
+}
+
 /** @returns the text or bytes of each file to keep, by its name */
 export async function storesOf(clone) {
   const core = await coreOf(clone);
@@ -69,6 +79,7 @@ export async function storesOf(clone) {
     await broker.end(signal);
     if (signal === 'SIGKILL' && journals().length < 2)
       throw new Error('the killed store lacks a journal: capture again on an idle machine');
+    assertHasLogEnds(folder);
     for (const client of [instance, ...members]) await client.shutdown(0);
     await nameServer.end();
     return { format: FORMAT, hasMembers: true };

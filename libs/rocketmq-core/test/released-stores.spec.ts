@@ -2,6 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { observeDisplaced } from '../../../tools/capture-release/displaced.mjs';
 import { unpackFolder } from '../../../tools/capture-release/folder-image.mjs';
 import { observeBackup, observeImport, type BackupRecord } from '../../../tools/capture-release/observe-backup.mjs';
 import { observeSet, type SetRecord } from '../../../tools/capture-release/observe-set.mjs';
@@ -38,6 +39,13 @@ describe.each(imagesOf('ticks'))('a store of $release that was $end during a tic
     unpackFolder(readFileSync(releasedPath(release, 'ticks', `${end}.image`)), folder);
     const record = releasedJson<StoreRecord>(release, 'ticks', `${end}.json`);
     expect(await observeTick(core, folder, record)).toEqual(record.found);
+  });
+});
+
+describe.each(imagesOf('displaced'))('a store of $release whose master was refused and then $end', ({ release, end }) => {
+  it('delivers its whole backlog to a consumer that has read from the other broker', async () => {
+    unpackFolder(readFileSync(releasedPath(release, 'displaced', `${end}.image`)), folder);
+    expect(await observeDisplaced(core, folder)).toEqual(releasedJson<StoreRecord>(release, 'displaced', `${end}.json`).found);
   });
 });
 

@@ -227,6 +227,7 @@ export {
   metadataKinds,
   movePileUp,
   nearestName,
+  parseSwitch,
   progressGroupOf,
   retryTopic,
   shardingKeyOf,

@@ -14,6 +14,7 @@ import type { INestApplicationContext } from '@nestjs/common';
 import type { IncomingMessage } from 'node:http';
 import type { MessageHandler } from '@nestjs/microservices';
 import type { ModuleMetadata } from '@nestjs/common';
+import type { ModulesContainer } from '@nestjs/core';
 import type { NestModule } from '@nestjs/common';
 import type { Observable } from 'rxjs';
 import type { OnApplicationBootstrap } from '@nestjs/common';
@@ -118,7 +119,14 @@ export declare const AckMessage: CheckedCommand<
 >;
 export declare class AclAdmin {
   protected constructor();
-  put(username: string, policies: readonly PolicySettings[], target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
+  put(
+    username: string,
+    policies: readonly PolicySettings[],
+    target?: AdminTarget,
+    options?: AdminCallLimits & {
+      readonly keepDenials?: boolean | undefined;
+    },
+  ): Promise<void>;
   delete(
     username: string,
     options?: AdminCallLimits &
@@ -228,7 +236,7 @@ export declare class AdminCall {
   nameServer<C extends Command>(command: C, header: HeaderOf<C['request']>, limits?: AdminCallLimits): Promise<Answer_2<C>>;
   nameServerSuccess<C extends Command>(command: C, header: HeaderOf<C['request']>, limits?: AdminCallLimits): Promise<Answer_2<C>>;
   clusterInfo(limits?: AdminCallLimits): Promise<ClusterInfo>;
-  brokers(limits: AdminCallLimits): Promise<readonly BrokerAddress[]>;
+  brokers(limits: AdminCallLimits, topic?: string): Promise<readonly ScopedBroker[]>;
   assertBrokers(limits: AdminCallLimits): Promise<void>;
   readerOf(brokerName: string, limits: AdminCallLimits): Promise<string>;
   masters(target: AdminTarget, limits?: AdminCallLimits): Promise<readonly string[]>;
@@ -261,7 +269,7 @@ export declare class AdminClient {
 }
 export interface AdminParts {
   readonly calls: Pick<BrokerCalls, 'ask'> | Pick<BrokerCalls, 'ask' | 'pull'>;
-  readonly nameServers: Pick<NameServers, 'invoke' | 'addresses'>;
+  readonly nameServers: Pick<NameServers, 'invoke' | 'addresses'> & {};
   readonly clock: Clock;
   readonly namespace?: Namespace | undefined;
   readonly traceTopic?: string | undefined;
@@ -767,8 +775,8 @@ export declare class BrokerCalls {
   sendOneway(address: string, header: SendHeader, body: Buffer, limits: CallLimits): Promise<void>;
   sendReplyOneway(address: string, header: SendHeader, body: Buffer, limits: CallLimits): Promise<void>;
   recall(address: string, header: HeaderOf<(typeof RecallMessage)['request']>, limits: CallLimits): Promise<string>;
-  endTransaction(address: string, header: HeaderOf<(typeof EndTransaction)['request']>): Promise<void>;
-  pull(address: string, header: PullHeader, limits: CallLimits): Promise<PullAnswer>;
+  endTransaction(address: string, header: HeaderOf<(typeof EndTransaction)['request']>, limits?: CallLimits): Promise<unknown>;
+  pull(address: string, header: PullHeader, limits: CallLimits, ext?: CallOptions['ext']): Promise<PullAnswer>;
   litePull(address: string, header: LitePullHeader, limits: CallLimits): Promise<PullAnswer>;
   pop(address: string, header: HeaderOf<(typeof PopMessage)['request']>, limits: CallLimits): Promise<PopAnswer>;
   minOffset(address: string, queue: MessageQueue, limits: CallLimits): Promise<number>;
@@ -916,6 +924,16 @@ export declare const BrokerHeartbeat: CheckedCommand<
     };
     readonly loneSetEpoch: {
       kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly minOffset: {
+      kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly startsLate: {
+      kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
     };
@@ -1193,6 +1211,7 @@ export interface BrokerTools {
   readonly topics: TopicAdmin;
   readonly groups: GroupAdmin;
   readonly cluster: ClusterAdmin;
+  readonly delayedCount: DelayedCount;
   readonly letters: LetterAccess;
   readonly admin: {
     readonly members: MemberAdmin;
@@ -1237,10 +1256,10 @@ export declare class CacheAccount {
 export declare class CacheBudget {
   readonly clock: Pick<Clock, 'monotonic'>;
   readonly accounts: Set<CacheAccount>;
-  isContended: boolean;
+  readonly contended: Set<string>;
   constructor(clock: Pick<Clock, 'monotonic'>, sizeMib?: number);
   bytesMax(othersBytes: number): number;
-  open(cache: CacheUsage, brokerName: string): CacheAccount;
+  open(cache: CacheUsage, queue: MessageQueue): CacheAccount;
 }
 export interface CacheUsage {
   readonly count: number;
@@ -1665,6 +1684,9 @@ export declare const CloneGroupOffset: CheckedCommand<
   },
   {}
 >;
+export interface CloneOptions extends AdminCallLimits, Pick<ResetOptions, 'brokerNames'> {
+  readonly topic?: string;
+}
 export interface CloudEvent<T = unknown> {
   readonly specversion: '1.0';
   readonly id: string;
@@ -1753,6 +1775,7 @@ export interface Command<Q extends Fields = Fields, R extends Fields = Fields> {
   readonly accessRule?: AccessRule;
   readonly naming: Naming;
   readonly needsKnownLanguage?: boolean | undefined;
+  readonly misreadsError?: ((client: Pick<FrameHeader, 'language' | 'version'>, responseCode: number) => boolean) | undefined;
   readonly request: Q;
   readonly response: R;
   readonly readRequest: ((ext: ScannedExt) => Received<Q> | undefined) | undefined;
@@ -1774,6 +1797,7 @@ export interface CommandRow<Q extends Fields, R extends Fields> {
   name: string;
   naming?: Naming;
   needsKnownLanguage?: boolean;
+  misreadsError?: Command['misreadsError'];
   request: Q;
   response: R;
   readRequest?: (ext: ScannedExt) => Received<NoInfer<Q>> | undefined;
@@ -2052,6 +2076,7 @@ export declare class ConsumeQueue {
   physicalEnd: number;
   openOffset: number;
   isDropped: boolean;
+  physicalMin: number;
   dirtyBytes: number;
   protected constructor();
   add(entry: Entry): void;
@@ -2622,6 +2647,21 @@ export declare const ControllerElectMaster: CheckedCommand<
       optional: true;
       short: string | undefined;
     };
+    readonly minOffset: {
+      kind: Kind<number>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly startsLate: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly takeover: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
   },
   {
     readonly masterBrokerId: {
@@ -3046,6 +3086,7 @@ export interface DeadLetterRedriveOptions<T = unknown> extends Omit<RedriveOptio
 }
 export interface DeadLetterSelection extends MessageCriteria {
   readonly places?: readonly DeadLetterPlace[] | undefined;
+  readonly brokerNames?: readonly string[] | undefined;
   readonly select?: (letter: DeadLetter) => boolean | Promise<boolean>;
 }
 export type DeadLetterState = 'pending' | 'resent' | 'dismissed';
@@ -3089,6 +3130,7 @@ export interface DefaultedField<T> extends BodyField<T> {
 }
 export declare const DelayOffsetSerializeWrapper: Body<
   Fielded<{
+    readonly commitLogEnd: BodyField<number>;
     readonly dataVersion: BodyField<
       Fielded<{
         readonly counter: DefaultedField<number>;
@@ -3111,6 +3153,19 @@ export declare class DelayedAdmin {
   list(options?: WaitingOptions): Promise<MessagePage<DelayedMessage>>;
   retries(options?: ScanOptions): Promise<MessagePage<DelayedMessage>>;
 }
+export declare class DelayedCount {
+  constructor(delayed: DelayedAdmin, clock: Clock);
+  at(
+    address: string,
+    {
+      queueEnd,
+      ...options
+    }: DelayedFilter &
+      AdminCallLimits & {
+        queueEnd?: number | undefined;
+      },
+  ): Promise<number>;
+}
 export interface DelayedCounts {
   readonly brokerName: string;
   readonly levels: readonly {
@@ -3124,6 +3179,10 @@ export interface DelayedCounts {
         readonly waiting: number;
       }[]
     | undefined;
+}
+export interface DelayedFilter {
+  readonly withLevels: boolean;
+  readonly matches?: (message: ReceivedMessage) => boolean;
 }
 export interface DelayedMessage {
   readonly message: ReceivedMessage;
@@ -3658,6 +3717,13 @@ export interface FailedOutboxPage {
   readonly messages: readonly FailedOutboxMessage[];
   readonly next: string | undefined;
 }
+export declare class FailedStart implements OnModuleInit {
+  beforeHooks: () => void;
+  constructor(modules: ModulesContainer);
+  add(cleanup: () => Promise<void>): void;
+  cleanUp(): Promise<void>;
+  onModuleInit(): void;
+}
 export declare class FailoverLoop {
   protected constructor();
   start(): void;
@@ -3788,6 +3854,8 @@ export interface FileSystem {
 export type FindKeyMoves = (changes: readonly QueueChange[], limits: AdminCallLimits) => Promise<readonly KeyMove[]>;
 export declare class FirstQueues {
   note(topic: string, queues: readonly MessageQueue[], atMs: number): void;
+  noteEnd(queue: MessageQueue, parts: PositionParts): Promise<void>;
+  endOf(queue: MessageQueue): Position;
   forget(topic: string): void;
   appearedAfter(queue: MessageQueue): number | undefined;
 }
@@ -5010,7 +5078,7 @@ export declare class GroupRunner {
   outageOf(endpoint: ListenerEndpoint): ListenerOutage | undefined;
   get conflictingMember(): string | undefined;
   get failingMessages(): readonly ApplicationProblem[];
-  problemOf({ settings }: ListenerEndpoint): ListenerProblem | undefined;
+  problemOf(endpoint: ListenerEndpoint): ListenerProblem | undefined;
   ownLag(topic: string): Promise<number>;
   get topics(): readonly string[];
   get sharesMessages(): boolean;
@@ -6712,7 +6780,7 @@ export declare class MessageStore {
   queryByKey(query: KeyQuery_2): Promise<KeyQueryResult>;
   topics(): Iterable<string>;
   queueIdsOf(topic: string): number[];
-  deleteTopics(topics: readonly string[]): Promise<void>;
+  deleteTopics(topics: readonly string[], before?: number): Promise<void>;
   deletedBefore(topic: string): number | undefined;
   deletionText(): string;
   snapshotLog(): LogSnapshot;
@@ -6745,7 +6813,7 @@ export declare class MetadataAdmin {
   protected constructor();
   export(options?: ExportOptions & MetadataScope): Promise<MetadataExport>;
   parse(text: string): MetadataExport;
-  import(metadata: MetadataExport, options?: ImportOptions & MetadataScope): Promise<readonly ImportedItem[]>;
+  import(metadata: MetadataExport, given?: ImportOptions & MetadataScope): Promise<readonly ImportedItem[]>;
 }
 export declare const MetadataExport: Body<
   Fielded<{
@@ -7344,13 +7412,7 @@ export declare class OffsetAdmin {
   protected constructor();
   reset(group: string, topic: string, options?: ResetOptions): Promise<readonly (readonly [MessageQueue, number])[]>;
   previewReset(group: string, topic: string, options?: ResetOptions): Promise<ResetPreview>;
-  clone(
-    source: string,
-    destination: string,
-    options?: {
-      readonly topic?: string;
-    } & AdminCallLimits,
-  ): Promise<void>;
+  clone(source: string, destination: string, options?: CloneOptions): Promise<void>;
   correction(
     group: string,
     topic: string,
@@ -8196,6 +8258,15 @@ export interface PoppedQueue {
   readonly queueOffsets: readonly number[];
   readonly counts?: readonly number[] | undefined;
 }
+export type Position =
+  | 'end'
+  | {
+      readonly atMs: number;
+    }
+  | {
+      readonly offset: number;
+    };
+export type PositionParts = Pick<StartPositionParts, 'group' | 'calls' | 'table' | 'timeoutMs'>;
 export interface PostgresOutboxOptions {
   readonly pool: PgPool_2;
   readonly table?: string;
@@ -8789,6 +8860,7 @@ export interface PushConsumerParts extends SharedParts {
   readonly calls: BrokerCalls;
   readonly table: RouteTable;
   readonly routes: RouteFinder;
+  readonly reachability: ReachabilityTable;
   readonly membership: ConsumerMembership;
   readonly redelivery: Redelivery;
   readonly namespace: Namespace | undefined;
@@ -9633,6 +9705,20 @@ export interface RawAppenderOptions {
   readonly listener: TopicListener_2 | undefined;
 }
 export type Reachability = 'connected' | 'reconnecting' | 'disconnected';
+export declare class ReachabilityTable {
+  constructor(clock: Pick<Clock, 'monotonic'>);
+  get state(): Reachability;
+  get unreachable(): readonly BrokerStatus[];
+  onChange(listener: (reachability: Reachability) => void): () => void;
+  onBroker(listener: (status: BrokerStatus) => void): () => void;
+  isDown(address: string): boolean;
+  answered(address: string): void;
+  lost(address: string, reason: string): void;
+  failed(address: string, reason: string): void;
+  areGone(addresses: readonly string[]): boolean;
+  forgotten(address: string): void;
+  close(): void;
+}
 export declare const ReadBackup: CheckedCommand<
   {
     readonly backupId: {
@@ -10075,7 +10161,7 @@ export interface RehearsalTools {
 export type RehearsedApplication = Pick<INestApplicationContext, 'get' | 'close'>;
 export interface RehearsedModule {
   readonly module: Type | DynamicModule;
-  readonly reset?: (app: Pick<INestApplicationContext, 'get'>) => unknown;
+  readonly reset?: (app: Pick<INestApplicationContext, 'get' | 'resolve'>) => unknown;
 }
 export declare const Reject: (reason?: string) => Outcome;
 export declare class RejectException extends RpcException implements OutcomeException {
@@ -10553,6 +10639,7 @@ export interface RequesterParts {
   readonly clientId: string;
   readonly replies: ReplyTable;
   readonly registerClient: (topic: string) => Promise<void>;
+  readonly unanswered?: () => void;
   readonly obstacle?: () => string | undefined;
   readonly ids: {
     next(): string;
@@ -10656,6 +10743,7 @@ export interface ResetOptions extends AdminCallLimits {
   readonly force?: boolean;
   readonly queue?: MessageQueue;
   readonly offset?: number;
+  readonly brokerNames?: readonly string[] | undefined;
 }
 export type ResetPosition = 'first' | 'last' | Date;
 export interface ResetPreview extends ClusterResult<QueueReset> {
@@ -11088,7 +11176,13 @@ export declare class RocketMQListenerRegistry {
   setConcurrency(name: string, concurrency: number): Promise<void>;
   setRateLimit(name: string, rateLimit: RateLimit | undefined): Promise<void>;
   lag(name: string): Promise<number>;
-  reset(name: string, to: ResetPosition): Promise<void>;
+  reset(
+    name: string,
+    to: ResetPosition,
+    options?: {
+      readonly brokerNames?: readonly string[];
+    },
+  ): Promise<void>;
 }
 export declare class RocketMQMetrics<Registry> {
   constructor({ prometheus, register, lag, buckets }: RocketMQMetricsOptions<Registry>, measured: readonly Measured[]);
@@ -11461,6 +11555,9 @@ export interface Scenario<App extends RehearsedApplication, Result = unknown> {
 }
 export type SchemaInput<S> = S extends StandardSchema<infer Input, unknown> ? Input : never;
 export type SchemaOutput<S> = S extends StandardSchema<unknown, infer Output> ? Output : never;
+export interface ScopedBroker extends BrokerAddress {
+  readonly cluster: string;
+}
 export declare class ScriptedPeer {
   readonly closed: Promise<void>;
   readonly left: Promise<void>;
@@ -12651,6 +12748,17 @@ export interface StartOptions extends ConsoleOptions {
   readonly port?: number;
   readonly allowAnonymous?: boolean;
 }
+export interface StartPositionParts {
+  readonly group: string;
+  readonly consumeFromWhere: ConsumeFromWhere_2;
+  readonly consumeTimestamp: number;
+  readonly offsets: Pick<GroupOffsets, 'fetch' | 'read' | 'set' | 'commit' | 'wasConsumedBefore'>;
+  readonly calls: Pick<BrokerCalls, 'maxOffset' | 'searchOffset' | 'pull'>;
+  readonly table: Pick<RouteTable, 'readAddress'>;
+  readonly timeoutMs: number;
+  readonly firstQueues: Pick<FirstQueues, 'appearedAfter' | 'endOf'>;
+  readonly isWanted: () => boolean;
+}
 export type StartupMode = 'fail' | 'retry' | 'background';
 export type StopSignal = 'SIGTERM' | 'SIGINT';
 export declare class StopSignals {
@@ -13685,7 +13793,11 @@ export declare const TrackCall: CheckedCommand<
 export declare class TransactionAdmin {
   protected constructor();
   open(options?: WaitingOptions): Promise<MessagePage<OpenTransaction>>;
-  givenUp(options?: WaitingOptions): Promise<MessagePage<OpenTransaction>>;
+  givenUp(
+    options?: WaitingOptions & {
+      readonly pendingOnly?: boolean;
+    },
+  ): Promise<MessagePage<OpenTransaction>>;
   resumeCheck(
     topic: string,
     offsetMessageId: string,
@@ -13953,6 +14065,11 @@ export declare const UnregisterClient: CheckedCommand<
     };
     readonly consumerGroup: {
       kind: Kind<string>;
+      optional: true;
+      short: string | undefined;
+    };
+    readonly mayReturn: {
+      kind: Kind<boolean>;
       optional: true;
       short: string | undefined;
     };
@@ -14313,6 +14430,7 @@ export declare const VersionGate: {
   readonly MAPPING_IN_REGISTRATION: 413;
   readonly TIMERS: 413;
   readonly SEARCH_BOUNDARY: 413;
+  readonly OFFSET_QUERY_ERRORS: 413;
   readonly POP_CONSUMERS: 439;
   readonly GO_AWAY: 475;
 };
@@ -17763,6 +17881,7 @@ export declare function parseOffsetMessageId(id: string):
   | undefined;
 export declare function parsePermissionQuestions(text: string): PermissionQuestion[];
 export declare function parseProperties(text: string): Map<string, string>;
+export declare function parseSwitch<T>(value: T): T | boolean;
 export declare function parseUniqueId(id: string): UniqueIdParts | undefined;
 export declare function patchPhysicalOffset(record: Buffer, at: number, physicalOffset: number): void;
 export declare function patchQueueOffset(record: Buffer, at: number, queueOffset: number): void;

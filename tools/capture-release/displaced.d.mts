@@ -1,0 +1,3 @@
+import type { Core } from './core.mjs';
+
+export function observeDisplaced(core: Core, folder: string): Promise<object>;
