@@ -24,7 +24,7 @@ export default {
         '.dependency-cruiser*.cjs',
       ],
       ignore: [
-        'scripts/checks/packages/{order-app.ts,health-app.ts,both-forms.mjs,one-copy.mjs,shop/*.ts,gateway.cjs}',
+        'scripts/checks/packages/{attw-cache.mjs,order-app.ts,health-app.ts,both-forms.mjs,one-copy.mjs,shop/*.ts,gateway.cjs}',
         'bench/nest/**',
         'released/**',
         'tools/**/*.d.mts',
