@@ -11,6 +11,7 @@ import { dirname, join } from 'node:path';
 import { manifest } from '../build/tree.mjs';
 import { fullTarballName, PARTS, withFullImports } from '../release/full-package.mjs';
 import { runApplication } from './packages/applications.mjs';
+import { startCollector } from './packages/collector.mjs';
 import {
   applications,
   combinations,
@@ -68,25 +69,27 @@ async function each(tasks) {
   if (failures.length > 0) throw new Error(`${failures.length} checks failed; their projects are in ${folder}`);
 }
 
+const ATTW = ['--import', './scripts/checks/packages/attw-cache.mjs', 'node_modules/.bin/attw', '--no-color', '--no-emoji'];
+const attw = (...args) => run(process.execPath, [...ATTW, ...args]);
+
 async function judge(path) {
   await run('npx', ['publint', '--strict', tarballOf(path)]);
-  if (!programs.includes(path)) await run('npx', ['attw', '--no-color', '--no-emoji', tarballOf(path)]);
+  if (!programs.includes(path)) await attw(tarballOf(path));
   return `nothing is wrong with ${path}`;
 }
 
 /** attw takes seconds for each entry point, so continuous integration checks the main one and that of one part. */
 const TYPICAL_ENTRIES = ['.', 'console'];
-const attwOfFull = (...flags) => run('npx', ['attw', fullTarball, '--no-color', '--no-emoji', ...flags]);
 
 async function judgeFull() {
   await run('npx', ['publint', '--strict', fullTarball]);
-  await attwOfFull('--entrypoints', ...TYPICAL_ENTRIES);
+  await attw(fullTarball, '--entrypoints', ...TYPICAL_ENTRIES);
   return 'nothing is wrong with the full package';
 }
 
 /** The separate packages are checked whole, and the full one derives all entry points of a part from theirs by one rule. */
 async function judgeFurtherParts() {
-  await attwOfFull('--entrypoints', 'testing', 'core/client', 'grpc');
+  await attw(fullTarball, '--entrypoints', 'testing', 'core/client', 'grpc');
   return 'nothing is wrong with the other parts of the full package';
 }
 
@@ -139,9 +142,15 @@ async function checkApplication(application, at) {
 
 /** Does what a new user does: follows the tutorial, and then runs generators. @returns the application, and lines for the log */
 async function followTutorial(manager) {
-  const tools = { manager, env: await environmentWith({ node: TUTORIAL_NODE, manager: manager === 'pnpm' ? TUTORIAL_PNPM : undefined }) };
-  const path = await createApplication(join(folder, manager), fullTarball, tools);
-  return { path, lines: [await runTutorial(path, tools), await runGenerators(path, generators, tools)] };
+  const env = await environmentWith({ node: TUTORIAL_NODE, manager: manager === 'pnpm' ? TUTORIAL_PNPM : undefined });
+  const collector = await startCollector();
+  const tools = { manager, env: { ...env, OBSERVE_ENDPOINT: collector.url } };
+  try {
+    const path = await createApplication(join(folder, manager), fullTarball, tools);
+    return { path, lines: [await runTutorial(path, tools, collector), await runGenerators(path, generators, tools)] };
+  } finally {
+    collector.stop();
+  }
 }
 
 async function checkWithNpm() {

@@ -4,7 +4,15 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { formatted } from '../../tools/formatted.mjs';
 import { ciStacks, releaseStacks } from '../ci/stacks.mjs';
 import { NEWEST_NODE } from '../ci/steps.mjs';
-import { applications, combinations, furtherApplications, furtherCombinations, TUTORIAL_PNPM, VITEST } from './packages/combinations.mjs';
+import {
+  applications,
+  combinations,
+  furtherApplications,
+  furtherCombinations,
+  TUTORIAL_PNPM,
+  TUTORIAL_VITEST,
+  VITEST,
+} from './packages/combinations.mjs';
 
 const PAGE = 'docs/reference/versions.md';
 const TABLE = /^\|.*(?:\r?\n\|.*)*/m;
@@ -19,6 +27,7 @@ const LIBRARIES = [
   '@mikro-orm/core',
   'mongoose',
   'mongodb',
+  'ioredis',
 ];
 
 const json = (path) => JSON.parse(readFileSync(path, 'utf8'));
@@ -56,9 +65,10 @@ function rows() {
     ['Nest', [...locked('@nestjs/core'), ...projects.map(({ nest }) => nest)]],
     ["Nest's platforms", projects.map(({ platform }) => platform)],
     ['Terminus', [...locked('@nestjs/terminus'), ...projects.map(({ terminus }) => terminus)]],
+    ['Observe', locked('@nestjs/observe')],
     ...['npm', 'pnpm', 'yarn'].map(manager),
     ['Jest', locked('jest')],
-    ['Vitest', [VITEST]],
+    ['Vitest', [VITEST, TUTORIAL_VITEST]],
     ['webpack', locked('webpack')],
     ['Rspack', locked('@rspack/core')],
     ['PostgreSQL', server('postgres')],

@@ -52,7 +52,8 @@ export const furtherApplications = [
   { nest: '12.0.1', platform: 'express', node: '24', manager: 'npm@11', way: 'folders', terminus: '12.0.0', ...mismatched },
 ];
 
-/** `nest new` installs Vitest 5, which does not support Node 20. */
+/** The major version that `nest new` installs. It does not support Node 20. */
+export const TUTORIAL_VITEST = '5';
 export const TUTORIAL_NODE = '24';
 export const TUTORIAL_PNPM = 'pnpm@12';
 

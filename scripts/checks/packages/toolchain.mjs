@@ -30,5 +30,6 @@ export async function environmentWith({ node, manager } = {}) {
     YARN_NPM_REGISTRY_SERVER: registry,
     YARN_NODE_LINKER: 'node-modules',
     YARN_ENABLE_TELEMETRY: '0',
+    DO_NOT_TRACK: '1',
   };
 }

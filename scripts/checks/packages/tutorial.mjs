@@ -1,15 +1,20 @@
-// Follows docs/start.md block by block, as a reader does. A `ts` block is the file that its first line names, an `sh` block has commands, and each line
-// of a `text` block has to appear in the output of the shop or of the test. Only the source of the Nest CLI, the ports and the folder of the data
-// differ from the page.
+// Follows docs/start.md block by block, as a reader does. A `ts` block is a new file, a `diff` block adds to a generated one, an `sh` block has commands,
+// and each line of a `text` block has to appear in the output of the shop or of the test. The check differs from the page only in how it calls the
+// Nest CLI, and in the ports, the folder of the data, the time limits of tests and the address to which Observe reports.
 import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { manifest } from '../../build/tree.mjs';
+import { withAdditions } from './additions.mjs';
+import { TUTORIAL_VITEST } from './combinations.mjs';
 import { run } from './projects.mjs';
 import { assertNoWarnings, freePort, Terminal, TIMEOUT_MS } from './terminal.mjs';
 
-/** Takes the place of the download by `npx` or `pnpm dlx`, which the settings of a machine may forbid. */
-const NEST_CLI = `node "${resolve('node_modules/@nestjs/cli/bin/nest.js')}"`;
+/** Takes the place of the download by `npx` or `pnpm dlx`, which the settings of a machine may forbid. The skills for coding agents are another download. */
+const NEST_NEW = `node "${resolve('node_modules/@nestjs/cli/bin/nest.js')}" new --skip-skills`;
+/** Vitest's default limits of a few seconds are too short for a busy machine. */
+const PATIENT = `-- --hookTimeout ${TIMEOUT_MS} --testTimeout ${TIMEOUT_MS}`;
 
 const page = readFileSync('docs/start.md', 'utf8');
 const blocks = [...page.matchAll(/^```(\w*)\n([^]*?)^```$/gm)].map(([, language, text]) => ({ language, text }));
@@ -30,9 +35,11 @@ export async function createApplication(folder, tarball, { manager, env }) {
       cwd = join(cwd, command.slice('cd '.length));
       copyFileSync(tarball, join(cwd, basename(tarball)));
     } else {
-      await new Terminal(command.replace(/^(npx|pnpm dlx) @nestjs\/cli/, NEST_CLI), { cwd, env, timeoutMs: 3 * TIMEOUT_MS }).succeeds();
+      await new Terminal(command.replace(/^(npx|pnpm dlx) @nestjs\/cli new/, NEST_NEW), { cwd, env, timeoutMs: 3 * TIMEOUT_MS }).succeeds();
     }
   }
+  const { version } = manifest(join(cwd, 'node_modules/vitest'));
+  assert.equal(version.split('.')[0], TUTORIAL_VITEST, 'nest new installs another major version of Vitest than TUTORIAL_VITEST');
   return cwd;
 }
 
@@ -49,14 +56,20 @@ class Reader {
 
   async follow(language, text) {
     const lines = text.replaceAll('\\\n', '').trimEnd().split('\n');
-    if (language === 'ts') return this.#write(lines[0], text);
+    // The flag makes the write fail if `nest new` has generated that file.
+    if (language === 'ts') return writeFileSync(this.#fileOf(lines[0]), text, { flag: 'wx' });
+    if (language === 'diff') return this.#edit(this.#fileOf(lines[0]), lines.slice(1));
     for (const line of lines) await (language === 'sh' ? this.#type(line) : this.terminals.at(-1).shows(line));
   }
 
-  #write(firstLine, text) {
-    const name = /^\/\/ (src\/\S+)$/.exec(firstLine)?.[1];
+  #fileOf(firstLine) {
+    const name = /^ ?\/\/ ((?:src|test)\/\S+)$/.exec(firstLine)?.[1];
     assert.ok(name, `a block of code does not name its file: ${firstLine}`);
-    writeFileSync(join(this.#options.cwd, name), text);
+    return join(this.#options.cwd, name);
+  }
+
+  #edit(file, diff) {
+    writeFileSync(file, withAdditions(readFileSync(file, 'utf8'), diff));
   }
 
   async #type(command) {
@@ -72,8 +85,8 @@ class Reader {
       this.lastSent = JSON.parse(answer).messageId;
       assert.ok(this.lastSent, `${command} got the answer ${answer}`);
     } else {
-      assert.match(command, /^npm test\b/, `the check does not know the command ${command}`);
-      await this.#open(command).succeeds();
+      assert.match(command, /^npm (run )?test\b/, `the check does not know the command ${command}`);
+      await this.#open(`${command} ${PATIENT}`).succeeds();
     }
   }
 
@@ -112,18 +125,26 @@ async function rehearseWithoutDecorator(application, { manager, env }) {
   writeFileSync(file, code);
 }
 
-/** Follows the other steps. @param application the result of `createApplication` @returns a line for the log */
-export async function runTutorial(application, tools) {
+/**
+ * Follows the other steps.
+ * @param application the result of `createApplication`
+ * @param collector receives the reports of the application's Observe
+ * @returns a line for the log
+ */
+export async function runTutorial(application, tools, collector) {
   const reader = new Reader(application, tools);
   try {
     for (const { language, text } of blocks.filter((block) => !createsApplication(block))) await reader.follow(language, text);
+    await reader.follow('sh', 'npm test app.controller');
     await findDeadLetter(reader);
+    // Only an application that still passes Observe's instrument to Nest reports the methods that a request has called.
+    await collector.receives('OrdersController', reader.shop);
     // The page shows the warnings about the failures that the reader provokes.
     const shown = blocks.flatMap(({ language, text }) => (language === 'text' ? text.split('\n').filter(Boolean) : []));
     assertNoWarnings(reader.shop.output, shown);
     // The result does not depend on the package manager, so one run is enough.
     if (tools.manager === 'npm') await rehearseWithoutDecorator(application, tools);
-    return `the tutorial works with ${tools.manager}: a send, a retry, a dead letter in the console, and its rehearsal`;
+    return `the tutorial works with ${tools.manager}: a send, a retry, a dead letter in the console, its rehearsal, the generated tests and Observe`;
   } finally {
     for (const terminal of reader.terminals.toReversed()) await terminal.stop();
   }
