@@ -34,7 +34,7 @@ export class Lease implements SavedLease {
   isOrdered: boolean;
   isApacheClient: boolean | undefined;
   isSuspended = false;
-  /** Set until that consumer asks for a retry. Not saved: after a restart an expired message is copied, as for other consumers. */
+  /** Set until that consumer asks for a retry. It is not saved. */
   holder: Holder | undefined;
   copyKind: CopyKind = 'retry';
   /** The store has refused the last copy. The next delivery goes to a consumer even if the message has had all its attempts. */
@@ -233,7 +233,10 @@ export class PopQueueState {
   /** A copy, which later changes leave alone. A lease that is being copied is saved as one whose time has ended. */
   saved(): SavedRow {
     const kept = this.list.filter(({ state, isRepeatable }, at) => state !== 'ended' || (isRepeatable && at > this.first));
-    const leases = kept.map(({ queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended, isApacheClient, isRepeatable }) => {
+    const leases = kept.map((lease) => {
+      const { queueOffset, sinceMs, untilMs, count, isOrdered, isApacheClient, isRepeatable } = lease;
+      // A push consumer cannot renew its leases while the broker is away, so their expiry after a restart or a failover uses no attempt.
+      const isSuspended = lease.isSuspended || (lease.holder === 'push' && lease.state === 'invisible');
       return { queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended, isApacheClient, isAcknowledged: isRepeatable || undefined };
     });
     return { cursor: this.next, leases, attemptId: this.attemptId, copies: this.copies };
