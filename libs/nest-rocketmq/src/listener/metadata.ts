@@ -4,7 +4,7 @@ const ROCKETMQ_NAMES: ReadonlySet<string> = new Set(Object.values(PropertyName))
 
 /** Properties that our clients and brokers add, and those that describe the encoding of the body (CloudEvents and rocketmq-spring). */
 const OTHER_NAMES =
-  /^(__|NEST_|CE_|(contentType|queueKey|retryReason|deadLetterReason|deadLetterOrigin|redrivenFrom|movedFrom|movedLetter)$)/;
+  /^(__|NEST_|CE_|(contentType|queueKey|retryReason|deadLetterReason|deadLetterOrigin|deadLetterOriginQueue|redrivenFrom|movedFrom|movedLetter)$)/;
 
 /**
  * The properties of a message as an object that can be passed on to another send. Those that belong to this one message can be read by their names, but

@@ -1,5 +1,5 @@
 // Names under which clients keep data in messages and on name servers.
-import { REDRIVE_SUFFIX } from '../protocol/index.js';
+import { type MessageQueue, REDRIVE_SUFFIX } from '../protocol/index.js';
 
 export { DEAD_LETTER_REASON } from '../protocol/index.js';
 
@@ -8,6 +8,10 @@ export { DEAD_LETTER_REASON } from '../protocol/index.js';
  * topic, and so does DLQ_ORIGIN_TOPIC, which our broker derives from it.
  */
 export const DEAD_LETTER_ORIGIN = 'deadLetterOrigin';
+
+/** Property of the dead letter of an ordered message without a sharding key: the queue that it came from. */
+export const DEAD_LETTER_ORIGIN_QUEUE = 'deadLetterOriginQueue';
+export const originQueueText = ({ brokerName, queueId }: MessageQueue): string => `${brokerName}:${queueId}`;
 
 /** As Java: NamesrvUtil.NAMESPACE_ORDER_TOPIC_CONFIG. */
 export const ORDER_NAMESPACE = 'ORDER_TOPIC_CONFIG';

@@ -39,7 +39,7 @@ export interface ConsumptionParts {
   readonly table: RouteTable;
   readonly routes: RouteFinder;
   readonly reachability: ReachabilityTable;
-  readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp' | 'isUnconfirmed'>;
+  readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp' | 'delayOf'>;
   readonly progress: (processQueue: DeliveryQueue) => void;
   readonly placeFreed: () => void;
   /** Whether this consumer still has popped or forwarded messages, which need no lock. Undefined for a pulled queue. */
@@ -110,14 +110,14 @@ function broadcasting(parts: ConsumptionParts): Consumption {
   return {
     delivery: settings.orderly
       ? orderlyDelivery(parts, () => true, drop)
-      : concurrentDelivery(parts, { handBack: drop, isUnconfirmed: () => false }),
+      : concurrentDelivery(parts, { handBack: drop, delayOf: () => Promise.resolve(Infinity) }),
     offsets: localOffsets(),
     locked: undefined,
     committable: () => undefined,
   };
 }
 
-function concurrentDelivery(parts: ConsumptionParts, redelivery: Pick<Redelivery, 'handBack' | 'isUnconfirmed'>): ConcurrentDelivery {
+function concurrentDelivery(parts: ConsumptionParts, redelivery: Pick<Redelivery, 'handBack' | 'delayOf'>): ConcurrentDelivery {
   const { group, consumeTimeoutMs } = parts.settings;
   return new ConcurrentDelivery({ ...parts, group, redelivery, consumeTimeoutMs, shares: sharesOf(parts) });
 }
@@ -138,7 +138,7 @@ function orderlyDelivery(
     suspendMs: settings.suspendCurrentQueueTimeMs,
     consumeContinuouslyMs: settings.maxTimeConsumeContinuouslyMs,
     isLocked,
-    giveUp: ({ message, localFailures }, queue, reason) => giveUp({ message, localFailures, queue, reason }),
+    giveUp: ({ message, localFailures }, queue, reason) => giveUp({ message, localFailures, queue, reason, isOrdered: true }),
   });
 }
 

@@ -457,7 +457,7 @@ export class PushConsumer implements GroupConsumer {
           return (this.leaseHolderOf(failed.queue) ?? redelivery).handBack({ ...failed, avoidsResend });
         },
         giveUp: (failed) => redelivery.giveUp(failed),
-        isUnconfirmed: (failed) => redelivery.isUnconfirmed(failed),
+        delayOf: (failed) => redelivery.delayOf(failed),
       },
       progress: (queue) => (queue instanceof ProcessQueue ? this.assignment.progress(queue) : undefined),
       placeFreed: () => this.popping?.wake(),

@@ -43,7 +43,7 @@ function create(
       return options.answer === undefined ? end.promise : options.answer();
     },
     redelivery: {
-      isUnconfirmed: () => false,
+      delayOf: ({ kind }) => Promise.resolve(kind === 'retry' ? 12_000 : Infinity),
       handBack: (failed) => {
         handedBack.push(failed);
         return options.handBack?.(failed) ?? Promise.resolve(true);
@@ -240,21 +240,31 @@ describe('ConcurrentDelivery', () => {
     expect(handedBack).toMatchObject([1, 2].map((queueOffset) => ({ message: { queueOffset }, kind: 'retry', delayLevel: 2 })));
   });
 
-  it('delivers again after five seconds what no broker took back, and keeps the offset until then', async () => {
-    const answers = [false, true];
+  it('repeats a refused hand-back every five seconds without a call, and keeps the offset until then', async () => {
+    const answers = [false, false, true];
     const { clock, calls, delivery, queueOf, handedBack } = create({ handBack: () => Promise.resolve(answers.shift() ?? true) });
     const { processQueue, cached } = queueOf(0, 2);
     delivery.submit(processQueue, cached);
     await clock.settle();
     calls[0]!.end.reject(new Error('no'));
     calls[1]!.end.resolve(undefined);
-    await clock.advance(4999);
-    expect([calls.length, processQueue.commitOffset]).toEqual([2, 0]);
+    await clock.advance(9999);
+    expect([handedBack.length, processQueue.commitOffset]).toEqual([2, 0]);
     await clock.advance(1);
-    expect([calls.length, calls[2]!.context.attempt, calls[2]!.messages[0]!.reconsumeTimes]).toEqual([3, 2, 1]);
-    calls[2]!.end.reject(new Error('again'));
+    expect([calls.length, handedBack.map(({ localFailures }) => localFailures), processQueue.commitOffset]).toEqual([2, [0, 0, 0], 2]);
+  });
+
+  it('calls the listener with the same attempt when a retry that no broker accepts is due, but never for a dead letter', async () => {
+    const { clock, calls, delivery, queueOf, bodies } = create({ handBack: () => Promise.resolve(false) });
+    const { processQueue, cached } = queueOf(0, 2);
+    delivery.submit(processQueue, cached);
     await clock.settle();
-    expect([handedBack.at(-1)?.localFailures, processQueue.commitOffset]).toEqual([1, 2]);
+    calls[0]!.end.reject(new Error('no'));
+    calls[1]!.end.resolve({ deadLetter: true });
+    await clock.advance(14_999);
+    expect(calls).toHaveLength(2);
+    await clock.advance(60_000);
+    expect([bodies(), calls[2]?.context.attempt]).toEqual([['0-0', '0-1', '0-0'], 1]);
   });
 
   it('keeps a message when handing back breaks in an unexpected way', async () => {

@@ -1,5 +1,5 @@
 import { messageOf, OperationFailed } from '../../../../base/index.js';
-import type { Timer } from '../../../../runtime/index.js';
+import { waitAtMost } from '../../../../runtime/index.js';
 import { messageIdOf } from '../../../received-message.js';
 import { CrashGuard } from './crash-guard.js';
 import type { Delivery, DeliveryParts } from './delivery.js';
@@ -10,15 +10,21 @@ import { ListenerRuns } from './listener-runs.js';
 import { ListenerTurn } from './listener-turn.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 import { QueueBacklogs } from './queue-backlogs.js';
-import type { Redelivery } from './redelivery.js';
+import type { FailedMessage, Redelivery } from './redelivery.js';
+import { repeatHandBack } from './repeat-hand-back.js';
 import type { Failure, Verdict, Verdicts } from './verdicts.js';
 
 export interface ConcurrentDeliveryParts extends DeliveryParts {
-  readonly redelivery: Pick<Redelivery, 'handBack' | 'isUnconfirmed'>;
+  readonly redelivery: Pick<Redelivery, 'handBack' | 'delayOf'>;
 }
 
-/** Time until a message that no broker took back is delivered in this process again, ms. As Java: submitConsumeRequestLater. */
-const LOCAL_RETRY_MS = 5000;
+/** A failed message that no broker has accepted yet. */
+interface KeptMessage {
+  readonly processQueue: DeliveryQueue;
+  readonly ending: AbortController;
+  readonly ended: Promise<void>;
+}
+
 /** Delay level of a message whose listener timed out: 10 s. As Java: ProcessQueue.cleanExpiredMsg. */
 const EXPIRED_LEVEL = 3;
 
@@ -31,7 +37,7 @@ export class ConcurrentDelivery implements Delivery {
   private nextIndex = 0;
   private readonly runs: ListenerRuns;
   private readonly guard: CrashGuard | undefined;
-  private readonly retries = new Map<Timer, DeliveryQueue>();
+  private readonly kept = new Set<KeptMessage>();
   private readonly listenerTurn: ListenerTurn;
   private pumping = false;
 
@@ -89,9 +95,7 @@ export class ConcurrentDelivery implements Delivery {
 
   drop(processQueue: DeliveryQueue): void {
     for (const backlogs of this.backlogs) backlogs.drop(processQueue);
-    for (const [timer, owner] of this.retries) {
-      if (owner === processQueue) this.cancelRetry(timer);
-    }
+    for (const kept of this.kept) if (kept.processQueue === processQueue) kept.ending.abort();
     this.runs.abort(processQueue);
   }
 
@@ -99,7 +103,8 @@ export class ConcurrentDelivery implements Delivery {
   async stop(deadlineMs: number): Promise<void> {
     const stopped = this.runs.stop(deadlineMs);
     for (const backlogs of this.backlogs) backlogs.clear();
-    for (const timer of [...this.retries.keys()]) this.cancelRetry(timer);
+    for (const { ending } of this.kept) ending.abort();
+    if (this.kept.size > 0) await waitAtMost(this.parts.clock, deadlineMs, Promise.all([...this.kept].map(({ ended }) => ended)));
     await stopped;
   }
 
@@ -170,15 +175,17 @@ export class ConcurrentDelivery implements Delivery {
   private async settleEach(run: DeliveryRun, verdicts: readonly Verdict[]): Promise<void> {
     const { processQueue, messages } = run;
     const done: CachedMessage[] = [];
-    const left: CachedMessage[] = [];
     const settleOne = async (cached: CachedMessage, at: number) => {
       const verdict = verdicts[at];
       if (verdict === undefined || (cached.done && !run.outlivesQueue)) done.push(cached);
-      else if (run.counts(verdict)) ((await this.handBack(processQueue, cached, verdict)) ? done : left).push(cached);
+      else if (run.counts(verdict)) {
+        const failed = { message: cached.message, queue: processQueue.queue, localFailures: cached.localFailures, ...verdict };
+        if (await this.handBack(failed)) done.push(cached);
+        else this.keep(processQueue, cached, failed);
+      }
     };
     // The next owner of a lost queue delivers these messages again. Copies in the retry topic would only be duplicates.
     if (!processQueue.dropped || run.outlivesQueue) await Promise.all(messages.map(settleOne));
-    if (!processQueue.dropped) this.retryLater(processQueue, left);
     const skipped = messages.filter((_, at) => verdicts[at]?.kind === 'skipped');
     if (skipped.length > 0 && !processQueue.dropped && !this.runs.stopped)
       this.backlogsOf(processQueue, skipped[0] as CachedMessage).putBack(processQueue, skipped);
@@ -198,34 +205,32 @@ export class ConcurrentDelivery implements Delivery {
     this.parts.progress(processQueue);
   }
 
-  private async handBack({ queue }: DeliveryQueue, { message, localFailures }: CachedMessage, failure: Failure): Promise<boolean> {
+  private async handBack(failed: FailedMessage & Failure): Promise<boolean> {
     try {
-      return await this.parts.redelivery.handBack({ message, queue, localFailures, ...failure });
+      return await this.parts.redelivery.handBack(failed);
     } catch (error) {
       this.parts.logger.log('error', 'failed to return a message to the broker for redelivery', {
-        messageId: messageIdOf(message),
+        messageId: messageIdOf(failed.message),
         error: messageOf(error),
       });
       return false;
     }
   }
 
-  private retryLater(processQueue: DeliveryQueue, messages: readonly CachedMessage[]): void {
-    if (messages.length === 0 || this.runs.stopped) return;
-    for (const cached of messages) {
-      const { message, localFailures } = cached;
-      if (!this.parts.redelivery.isUnconfirmed({ message, localFailures, queue: processQueue.queue })) cached.localFailures += 1;
-    }
-    const timer = this.parts.clock.after(LOCAL_RETRY_MS, () => {
-      this.retries.delete(timer);
-      this.submit(processQueue, messages);
-    });
-    this.retries.set(timer, processQueue);
-  }
-
-  private cancelRetry(timer: Timer): void {
-    timer.cancel();
-    this.retries.delete(timer);
+  /** The message takes no place while it waits for a broker, so it delays no other call. */
+  private keep(processQueue: DeliveryQueue, cached: CachedMessage, failed: FailedMessage & Failure): void {
+    if (processQueue.dropped || this.runs.stopped) return;
+    const { clock, redelivery } = this.parts;
+    const ending = new AbortController();
+    const { signal } = ending;
+    const settle = async () => {
+      const isAccepted = await repeatHandBack(() => this.handBack(failed), { clock, delayMs: await redelivery.delayOf(failed), signal });
+      this.kept.delete(kept);
+      if (isAccepted) this.complete(processQueue, [cached]);
+      else if (!signal.aborted) this.submit(processQueue, [cached]);
+    };
+    const kept: KeptMessage = { processQueue, ending, ended: settle() };
+    this.kept.add(kept);
   }
 
   private expire(run: DeliveryRun): void {

@@ -42,7 +42,8 @@ export function nextDelivery(rules: Rules, attempt: number, failure: Failure, gr
   return { kind: 'retry', afterMs: brokerDelay(attempt, failure, levelsMs) };
 }
 
-function brokerDelay(attempt: number, request: RetryChoice, levelsMs: readonly number[]): number {
+/** How long a failed message waits at its broker. */
+export function brokerDelay(attempt: number, request: RetryChoice, levelsMs: readonly number[]): number {
   const delay = retryDelay(request, levelsMs);
   if (delay.kind === 'timer') return delay.delayMs;
   const level = delay.level === 0 ? FIRST_RETRY_LEVEL + attempt - 1 : delay.level;

@@ -50,7 +50,8 @@ export class OrderedBacklog {
   /** The next message, if it keeps failing. */
   get blocker(): CachedMessage | undefined {
     const { next } = this;
-    return next !== undefined && (next.localFailures >= FAILURES_MIN || next.holdMs !== undefined) ? next : undefined;
+    if (next === undefined) return undefined;
+    return next.localFailures >= FAILURES_MIN || next.holdMs !== undefined || next.lastFailure !== undefined ? next : undefined;
   }
 
   /** The next messages, at most `countMax`, up to the first that does not belong to them. They stay in the backlog until they are done. */

@@ -167,16 +167,16 @@ describe('OrderlyDelivery', () => {
     expect(givenUp).toEqual([]);
   });
 
-  it('stays at a message that no broker keeps', async () => {
-    const { clock, queueOf, end, bodies, keeping } = create({ maxReconsumeTimes: 0 });
+  it('stays at dead letters that no broker accepts, and stores them in order without another call', async () => {
+    const { clock, queueOf, end, bodies, keeping, givenUp } = create({ maxReconsumeTimes: 0, share: { batchSizeMax: 2 } });
     keeping.dead = false;
-    const processQueue = queueOf(0, 2);
+    const processQueue = queueOf(0, 3);
     await end(again);
-    await clock.advance(1000);
-    expect([bodies(), processQueue.commitOffset]).toEqual([['0-0', '0-0'], 0]);
+    await clock.advance(12_000);
+    expect([bodies(), processQueue.commitOffset]).toEqual([['0-0,0-1'], 0]);
     keeping.dead = true;
-    await end(again);
-    expect([bodies().at(-1), processQueue.commitOffset]).toEqual(['0-1', 1]);
+    await clock.advance(3000);
+    expect([givenUp, bodies(), processQueue.commitOffset]).toEqual([['0-0', '0-1'], ['0-0,0-1', '0-2'], 2]);
   });
 
   it('puts aside at once what the listener calls a dead letter', async () => {

@@ -19,7 +19,8 @@ import { suspendTime } from './next-delivery.js';
 import { type NextBatch, OrderedBacklog } from './ordered-backlog.js';
 import { OrderedQueue } from './ordered-queue.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
-import type { Failure, Verdict } from './verdicts.js';
+import { REPEAT_MS } from './repeat-hand-back.js';
+import type { Verdict } from './verdicts.js';
 
 export interface OrderlyDeliveryParts extends DeliveryParts {
   /** Whether each sharding key of a queue has its own order. */
@@ -287,7 +288,8 @@ export class OrderlyDelivery implements Delivery {
 
   private nextBatch(queue: OrderedQueue, backlog: OrderedBacklog, share: DeliveryShare, countMax: number): NextBatch {
     const belongs = (cached: CachedMessage) =>
-      cached === backlog.next || (queue.admits(cached) && this.shares.of(cached.message, queue.processQueue.queue) === share);
+      cached === backlog.next ||
+      (cached.lastFailure === undefined && queue.admits(cached) && this.shares.of(cached.message, queue.processQueue.queue) === share);
     // The messages behind a held one would be repeated with each of its calls.
     return backlog.nextBatch(backlog.next?.holdMs === undefined ? countMax : 1, belongs);
   }
@@ -312,7 +314,8 @@ export class OrderlyDelivery implements Delivery {
     this.runs.takeSlot(share);
     let keepsPlace;
     do {
-      await this.deliver(queue, backlog, share);
+      const { next } = backlog;
+      await (next?.lastFailure === undefined ? this.deliver(queue, backlog, share) : this.giveUpAgain(queue, backlog, next));
       const nowMs = clock.monotonic();
       if (this.listenerTurn.isOver(nowMs)) await this.listenerTurn.next();
       // Keys, and queues under a rate limit, take turns after each call: a busy one would starve the others.
@@ -352,6 +355,7 @@ export class OrderlyDelivery implements Delivery {
     const { processQueue } = queue;
     const done: CachedMessage[] = [];
     let pauseMs: number | undefined;
+    let isLetterWaiting = false;
     for (const [at, cached] of run.messages.entries()) {
       while (!processQueue.dropped && !this.isOwned(queue)) await new Promise<void>((resolve) => this.doubts.push(resolve));
       if (processQueue.dropped) return;
@@ -362,16 +366,29 @@ export class OrderlyDelivery implements Delivery {
       } else if (!run.counts(verdict)) {
         pauseMs ??= cached.holdMs;
         break;
-      } else if (await this.tryGiveUp(cached, verdict, processQueue.queue)) {
-        done.push(cached);
-      } else {
+      } else if (verdict.kind === 'retry' && failuresOf(cached) < this.parts.maxReconsumeTimes) {
         cached.lastError = verdict.reason;
         this.countFailure(cached, processQueue.queue);
         pauseMs ??= suspendTime(cached.localFailures, verdict, this.parts.suspendMs);
+      } else if (!isLetterWaiting && (await this.parts.giveUp(cached, processQueue.queue, verdict.reason))) {
+        done.push(cached);
+      } else {
+        // The later letters of the batch wait too, so that they are stored in order.
+        isLetterWaiting = true;
+        cached.lastFailure = verdict;
+        cached.lastError = verdict.reason;
+        pauseMs ??= REPEAT_MS;
       }
     }
     this.complete(queue, backlog, done);
     this.suspend(queue, backlog, pauseMs);
+  }
+
+  private async giveUpAgain(queue: OrderedQueue, backlog: OrderedBacklog, cached: CachedMessage): Promise<void> {
+    backlog.inCall = [cached];
+    if (await this.parts.giveUp(cached, queue.processQueue.queue, cached.lastFailure?.reason)) this.complete(queue, backlog, [cached]);
+    else this.suspend(queue, backlog, REPEAT_MS);
+    backlog.inCall = [];
   }
 
   private suspend(queue: OrderedQueue, backlog: OrderedBacklog, pauseMs: number | undefined): void {
@@ -401,10 +418,6 @@ export class OrderlyDelivery implements Delivery {
     const attempts = this.parts.problems.track(originalTopic(message));
     this.hungCalls.set(run, attempts);
     attempts.failed(hungCall(messageIdOf(message), run.processQueue.queue, afterMs));
-  }
-
-  private async tryGiveUp(cached: CachedMessage, { kind, reason }: Failure, queue: MessageQueue): Promise<boolean> {
-    return (failuresOf(cached) >= this.parts.maxReconsumeTimes || kind === 'dead-letter') && this.parts.giveUp(cached, queue, reason);
   }
 
   /** Only fires the signal: the queue has to wait for its listener, however long it takes. */

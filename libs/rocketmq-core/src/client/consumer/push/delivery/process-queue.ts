@@ -1,6 +1,7 @@
 import type { MessageExt, MessageQueue } from '../../../../protocol/index.js';
 import { Deque } from '../../../deque.js';
 import type { QueueBounds } from '../../pull.js';
+import type { Failure } from './verdicts.js';
 
 /** Finished messages stay in the window until they outnumber the others by this many. */
 const DONE_SLACK = 32;
@@ -10,7 +11,7 @@ export interface CachedMessage {
   readonly message: MessageExt;
   /** Undefined for a popped message. */
   readonly bounds: QueueBounds | undefined;
-  /** Failed deliveries in this process that the broker does not know of, because the message could not be handed back. */
+  /** Failed deliveries that the record does not count, because the message was repeated in place. */
   localFailures: number;
   /** Whether the message is consumed or handed back to the broker. */
   done: boolean;
@@ -22,6 +23,8 @@ export interface CachedMessage {
   holdMs?: number | undefined;
   /** Why the last call of an ordered message failed. */
   lastError?: string | undefined;
+  /** Set when an ordered message has failed for good, but no broker has accepted its dead letter yet. It gets no further call. */
+  lastFailure?: Failure;
   /** Identifies this copy of a request to its caller. */
   deliveryId?: string;
   /** Whether the caller of a request has reserved it for this delivery, so that other members skip it. */

@@ -161,6 +161,12 @@ describe('Redelivery', () => {
     expect(parseProperties(sends[0]!.properties).get('DELAY')).toBe('0');
   });
 
+  it('asks for a dead letter when the record does not show that the attempts are used up', async () => {
+    const { backs, handBack } = create({ maxReconsumeTimes: 2 });
+    await handBack({ reconsumeTimes: 1 }, { localFailures: 1 });
+    expect(backs[0]?.header).toMatchObject({ delayLevel: -1 });
+  });
+
   it('says so when no broker takes it', async () => {
     const { handBack } = create({ sendBack: down, send: down });
     expect(await handBack({})).toBe(false);
@@ -232,6 +238,12 @@ describe('a custom delay', () => {
       RETRY_TOPIC: 'T',
       TIMER_DELAY_MS: '700',
     });
+  });
+
+  it('is not used for the last failure, whose dead letter Apache would keep in its timer', async () => {
+    const { backs, sends, handBack } = create({ maxReconsumeTimes: 2 });
+    expect(await handBack({ reconsumeTimes: 2 }, { delayMs: 700 })).toBe(true);
+    expect([backs.length, sends]).toEqual([1, []]);
   });
 
   it('asks one broker once, the one that has the message, and its queues in turn', async () => {

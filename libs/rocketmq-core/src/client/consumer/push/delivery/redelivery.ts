@@ -4,6 +4,7 @@ import {
   FIRST_RETRY_LEVEL,
   formatHost,
   isDlqTopic,
+  isRetryTopic,
   type MessageExt,
   type MessageQueue,
   printProperties,
@@ -12,6 +13,7 @@ import {
   ResponseCode,
   RETRY_REASON,
   retryTopic,
+  shardingKeyOf,
   SysFlag,
   VersionGate,
 } from '../../../../protocol/index.js';
@@ -24,8 +26,9 @@ import type { Payload } from '../../../producer/outgoing.js';
 import type { Sender, Target } from '../../../producer/sender.js';
 import { failuresOf, messageIdOf, originalTopic } from '../../../received-message.js';
 import { isOfInnerBatch } from '../../inner-batch.js';
-import { DEAD_LETTER_ORIGIN, DEAD_LETTER_REASON } from '../../../reserved-names.js';
+import { DEAD_LETTER_ORIGIN, DEAD_LETTER_ORIGIN_QUEUE, DEAD_LETTER_REASON, originQueueText } from '../../../reserved-names.js';
 import type { GroupLimits } from './group-limits.js';
+import { brokerDelay } from './next-delivery.js';
 import { retryDelay, type RetryDelay } from './retry-delay.js';
 import type { Failure } from './verdicts.js';
 
@@ -56,6 +59,8 @@ export interface FailedMessage {
   readonly maxReconsumeTimes?: number;
   /** Whether a retry must be sent back by its offset. While a group has queue locks, Apache makes a dead letter of every copy that is sent. */
   readonly avoidsResend?: boolean;
+  /** Whether the message was consumed in the order of its queue. @internal */
+  readonly isOrdered?: boolean;
 }
 
 /** Where a message goes: to a delay level of the retry topic, where 0 lets the broker choose, or to the dead-letter topic. */
@@ -104,9 +109,19 @@ export class Redelivery {
       return this.handBack({ ...failed, reason: DefaultReason.FAILED });
     // With CONSUMER_SEND_MSG_BACK the broker makes the dead letter of the message as it is stored. A reason needs the whole message to be sent.
     if (failed.kind === 'dead-letter') return failed.reason === undefined ? this.handBackTo(failed, 'dead-letter') : this.giveUp(failed);
+    // A broker that takes a message back by its offset knows only the failures in its record, and would retry it.
+    if (failed.localFailures > 0 && (await this.isLast(failed))) return this.handBack({ ...failed, kind: 'dead-letter' });
     const delay = retryDelay(failed, this.parts.levelsMs);
     if (delay.kind === 'level') return this.handBackTo(failed, delay.level);
-    return (failed.avoidsResend !== true && (await this.sendWithTimer(failed, delay))) || this.handBackTo(failed, delay.orLevel);
+    // Apache would keep a dead letter in its timer for the whole delay.
+    const usesTimer = failed.avoidsResend !== true && !(await this.isLast(failed));
+    return (usesTimer && (await this.sendWithTimer(failed, delay))) || this.handBackTo(failed, delay.orLevel);
+  }
+
+  /** The time until the message is due again, which is infinite for a dead letter. Does not throw. @internal */
+  async delayOf(failed: FailedMessage & Failure): Promise<number> {
+    if (failed.kind === 'dead-letter' || (await this.isLast(failed))) return Infinity;
+    return brokerDelay(failuresOf(failed) + 1, failed, this.parts.levelsMs);
   }
 
   /**
@@ -115,12 +130,12 @@ export class Redelivery {
    * @returns whether a broker has confirmed that it stored the message
    */
   async giveUp(failed: FailedMessage): Promise<boolean> {
+    const letter = { ...failed, reason: failed.reason ?? DefaultReason.FAILED };
+    const form = this.retryForm(failed, 'dead-letter');
+    // The letters of a queue keep their order only on one broker. It has the retry topic even if the route does not show that yet.
+    const home = { topic: retryTopic(this.parts.group), brokerName: failed.queue.brokerName, queueId: 0 };
     try {
-      await this.sendToRetryTopic(
-        { ...failed, reason: failed.reason ?? DefaultReason.FAILED },
-        this.retryForm(failed, 'dead-letter'),
-        'any',
-      );
+      await this.sendToRetryTopic(letter, form, () => home).catch(() => this.sendToRetryTopic(letter, form, 'any'));
       return true;
     } catch (error) {
       const fields = { ...about(failed), error: messageOf(error) };
@@ -133,7 +148,7 @@ export class Redelivery {
     }
   }
 
-  /** Whether the broker of a message stores copies without confirming them. A call that is repeated for this reason uses no attempt. */
+  /** Whether the broker of a message stores copies without confirming them. */
   isUnconfirmed(failed: FailedMessage): boolean {
     return this.parts.statuses?.isTimingOut(failed.queue.brokerName, this.addressOf(failed)) === true;
   }
@@ -169,10 +184,14 @@ export class Redelivery {
     );
   }
 
-  /** Whether the message becomes a dead letter at a broker that adds no reason. */
+  private async isLast(failed: FailedMessage): Promise<boolean> {
+    return failuresOf(failed) >= (await this.limitOf(failed));
+  }
+
+  /** Whether the message becomes a dead letter to which no broker adds a reason, or which would show the reason of an earlier letter. */
   private async endsWithoutReason(failed: FailedMessage & Failure): Promise<boolean> {
-    if (!this.parts.calls.ignoresReasons(this.addressOf(failed))) return false;
-    return failed.kind === 'dead-letter' || failuresOf(failed) >= (await this.limitOf(failed));
+    if (!this.parts.calls.ignoresReasons(this.addressOf(failed)) && !failed.message.properties.has(DEAD_LETTER_REASON)) return false;
+    return failed.kind === 'dead-letter' || this.isLast(failed);
   }
 
   private async handBackTo(failed: FailedMessage, destination: Destination): Promise<boolean> {
@@ -320,6 +339,7 @@ export class Redelivery {
     const origin = properties.get(PropertyName.RETRY_TOPIC);
     if (origin !== undefined && isDlqTopic(message.topic) && !isDlqTopic(origin)) properties.set(DEAD_LETTER_ORIGIN, origin);
     properties.set(PropertyName.RETRY_TOPIC, originalTopic(message));
+    if (needsOriginQueue(failed)) properties.set(DEAD_LETTER_ORIGIN_QUEUE, originQueueText(failed.queue));
     properties.set(property[0], String(property[1]));
     if (reason !== undefined) properties.set(form.maxReconsumeTimes === 0 ? DEAD_LETTER_REASON : RETRY_REASON, reasonText(reason));
     const payload: Payload = {
@@ -346,5 +366,9 @@ interface RetryForm {
 /** A Java or Go application that sends a retried message on to another topic leaves RETRY_TOPIC in it, and brokers never replace that property. */
 const namesOtherTopic = (message: MessageExt): boolean =>
   (message.properties.get(PropertyName.RETRY_TOPIC) ?? message.topic) !== originalTopic(message);
+
+/** Without a key, only its queue says which messages an ordered one must not overtake when it is resent. */
+const needsOriginQueue = ({ isOrdered, message, queue }: FailedMessage): boolean =>
+  isOrdered === true && shardingKeyOf(message.properties) === undefined && !isRetryTopic(queue.topic) && !isDlqTopic(queue.topic);
 
 const about = ({ message }: FailedMessage) => ({ messageId: messageIdOf(message), topic: message.topic });

@@ -32,7 +32,7 @@ function create(order: ForwarderParts['order'], respond: (request: ForwardReques
     submit: (messages) => messages.forEach(({ message }) => begun.add(message.queueOffset)),
     progress: () => forwarder.proceed(),
     redelivery: {
-      isUnconfirmed: () => false,
+      delayOf: () => Promise.resolve(10_000),
       handBack: (failed) => note(`retry after ${failed.kind === 'retry' && failed.delayMs}, limit ${failed.maxReconsumeTimes}`),
       giveUp: ({ reason }) => note(`dead letter: ${reason}`),
     },

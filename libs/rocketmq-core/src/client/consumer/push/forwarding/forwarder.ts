@@ -12,6 +12,8 @@ import { LISTENER_WAIT_MS } from '../delivery/delivery.js';
 import { RECONSUME_TIMES } from '../delivery/next-delivery.js';
 import type { CachedMessage, ProcessQueue } from '../delivery/process-queue.js';
 import type { FailedMessage, Redelivery } from '../delivery/redelivery.js';
+import { repeatHandBack } from '../delivery/repeat-hand-back.js';
+import type { Failure } from '../delivery/verdicts.js';
 import { ABANDONED_MS } from './forwarded-messages.js';
 import type { ForwardRequest, ForwardResponse, Takers } from './takers.js';
 
@@ -24,7 +26,7 @@ export interface ForwarderParts {
   /** Passes messages to the listeners of this member. */
   readonly submit: (messages: readonly CachedMessage[]) => void;
   readonly progress: () => void;
-  readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp' | 'isUnconfirmed'>;
+  readonly redelivery: Pick<Redelivery, 'handBack' | 'giveUp' | 'delayOf'>;
   readonly attempts: Attempts;
   readonly clock: Clock;
 }
@@ -183,7 +185,7 @@ export class Forwarder {
     }
     // The message had a subscriber when it was fetched, and may have been in a call, so it must not vanish.
     if (route.kind === 'skip')
-      return this.giveUp(cached, `the last member of ${this.parts.group} whose subscription matched this message has left`);
+      return this.giveUp(forwarding, `the last member of ${this.parts.group} whose subscription matched this message has left`);
     if (route.kind !== 'forward')
       return this.blocked(forwarding, 'no group member whose subscription matches the message is connected to the broker that stores it');
     if (isOfInnerBatch(message))
@@ -235,23 +237,40 @@ export class Forwarder {
     clientId: string,
     { kind, report }: Extract<ForwardResponse, { kind: 'failed' | 'timed-out' }>,
   ): Promise<Step> {
-    const { order, redelivery, attempts } = this.parts;
+    const { order, attempts } = this.parts;
     const { cached } = forwarding;
     const { message, localFailures } = cached;
     const maxReconsumeTimes = report?.maxReconsumeTimes ?? RECONSUME_TIMES;
     const delayMs = kind === 'timed-out' ? report?.consumeTimeoutMs : undefined;
     const reason = `the listener on ${clientId} ${kind === 'failed' ? 'failed' : "did not finish within the broker's 10 s timeout"}`;
-    if (failuresOf(cached) >= maxReconsumeTimes) return this.giveUp(cached, reason);
+    if (failuresOf(cached) >= maxReconsumeTimes) return this.giveUp(forwarding, reason);
     const failed = { message, localFailures, queue: this.processQueue.queue, reason, maxReconsumeTimes, avoidsResend: true };
-    if (order === 'none' && (await redelivery.handBack({ ...failed, kind: 'retry', delayMs }))) return 'done';
-    if (this.countsLocally(failed)) cached.localFailures += 1;
+    if (order === 'none') return this.handBack(forwarding, { ...failed, kind: 'retry', delayMs });
+    cached.localFailures += 1;
     if (kind === 'failed') return WHEN_FAILED_MS;
     attempts.failed(waitsForMember(message.topic, reason, 'certain'));
     return delayMs ?? WHEN_FAILED_MS;
   }
 
-  private countsLocally(failed: FailedMessage): boolean {
-    return this.parts.order !== 'none' || !this.parts.redelivery.isUnconfirmed(failed);
+  private async handBack(forwarding: Forwarding, failed: FailedMessage & Failure): Promise<Step> {
+    const { redelivery } = this.parts;
+    const handBack = () => redelivery.handBack(failed);
+    return (await handBack()) ? 'done' : this.repeat(forwarding, handBack, await redelivery.delayOf(failed));
+  }
+
+  private async giveUp(forwarding: Forwarding, reason: string): Promise<Step> {
+    const { redelivery, order } = this.parts;
+    const { message, localFailures } = forwarding.cached;
+    const giveUp = () => redelivery.giveUp({ message, localFailures, queue: this.processQueue.queue, reason, isOrdered: order !== 'none' });
+    return (await giveUp()) ? 'done' : this.repeat(forwarding, giveUp, Infinity);
+  }
+
+  private async repeat(forwarding: Forwarding, handBack: () => Promise<boolean>, delayMs: number): Promise<Step> {
+    const reported = () => {
+      this.blocked(forwarding, 'the message has failed, and no broker has accepted its retry or its dead letter');
+      return handBack();
+    };
+    return (await repeatHandBack(reported, { clock: this.parts.clock, delayMs, signal: forwarding.signal })) ? 'done' : 0;
   }
 
   private blocked(forwarding: Forwarding, reason: string): number {
@@ -271,10 +290,5 @@ export class Forwarder {
       await sleep(clock, CANCEL_POLL_MS);
     }
     return false;
-  }
-
-  private async giveUp({ message, localFailures }: CachedMessage, reason: string): Promise<'done'> {
-    if (await this.parts.redelivery.giveUp({ message, localFailures, queue: this.processQueue.queue, reason })) return 'done';
-    throw new Error(`${reason}, and no broker accepted the dead letter`);
   }
 }

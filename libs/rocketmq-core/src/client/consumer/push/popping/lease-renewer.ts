@@ -116,10 +116,10 @@ export class LeaseRenewer {
     if (!isOpen()) this.releaseWaiting();
   }
 
-  /** Takes a failed message of an unordered consumer. */
-  async retry(failed: FailedMessage & Failure): Promise<void> {
+  /** Takes a failed message of an unordered consumer. @returns false when it is still held */
+  async retry(failed: FailedMessage & Failure): Promise<boolean> {
     const leased = this.byQueue.get(failed.queue)?.find(failed.message);
-    if (leased !== undefined) await retryPopped(leased, failed, this.parts);
+    return leased === undefined || retryPopped(leased, failed, this.parts);
   }
 
   /** Hands back the messages whose call has not begun. */

@@ -1,4 +1,4 @@
-import { messageOf } from '../../../../base/index.js';
+import { isOperationFailed, messageOf } from '../../../../base/index.js';
 import { PropertyName } from '../../../../protocol/index.js';
 import type { Logger } from '../../../../runtime/index.js';
 import type { PushConsumerSettings } from '../../../config/consumer-options.js';
@@ -24,26 +24,32 @@ export interface PopRetryParts {
 /**
  * Has a popped message delivered again, or makes it a dead letter. A retry is a change of its invisible time, so that any member may get it. Whatever
  * fails here, the message is not acknowledged without a copy, and comes again at its deadline.
+ * @returns false when the message is still held, so that the hand-back can be repeated
  */
-export async function retryPopped(leased: LeasedMessage, failed: FailedMessage & Failure, parts: PopRetryParts): Promise<void> {
+export async function retryPopped(leased: LeasedMessage, failed: FailedMessage & Failure, parts: PopRetryParts): Promise<boolean> {
   const { settings, leaseCalls, redelivery, logger } = parts;
   const next = nextDelivery(settings, failuresOf(failed) + 1, failed, await redelivery.limitOf(failed));
-  if (leased.isHandedBack) return;
+  if (leased.isHandedBack) return true;
   leased.isHandedBack = true;
   // Apache's retry copy does not name its first topic, and neither would a dead letter that the broker makes of it.
   const lacksOrigin = leased.lease.handle.retryFlag !== 0 && !failed.message.properties.has(PropertyName.RETRY_TOPIC);
   if (next.kind === 'retry' && (lacksOrigin || !isFilteredAgain(failed, parts))) {
     try {
-      return await leaseCalls.change(leased.lease, next.afterMs);
+      await leaseCalls.change(leased.lease, next.afterMs);
+      return true;
     } catch (error) {
       const about = { group: settings.group, messageId: messageIdOf(failed.message), error: messageOf(error) };
       logger.log(levelOfRepeated(error), 'failed to set the retry delay of a message', about);
+      if (isOperationFailed(error) && error.retriable) return (leased.isHandedBack = false);
       // A time beyond the broker's timer is refused. The retry topic of the group then has the longest delay level for it.
-      if (!isTimeRefused(error)) return;
+      if (!isTimeRefused(error)) return true;
     }
   }
-  if (lacksOrigin && next.kind === 'retry') return;
-  leased.isHandedBack = !(await (lacksOrigin ? redelivery.giveUp(failed) : redelivery.handBack(failed)));
+  if (lacksOrigin && next.kind === 'retry') return true;
+  const isCopied = await (lacksOrigin ? redelivery.giveUp(failed) : redelivery.handBack(failed));
+  // The original is acknowledged once it has a copy, and stays leased until then.
+  leased.isHandedBack = false;
+  return isCopied;
 }
 
 const isTimeRefused = (error: unknown): boolean => isCallRefused(error) && !isLeaseGone(error) && !error.retriable;

@@ -164,10 +164,9 @@ export class Popping {
     return this.leaseCalls.settled();
   }
 
-  /** Takes a failed message of an unordered consumer. Always confirms: a message that is not acknowledged comes again in any case. */
-  async handBack(failed: FailedMessage & Failure): Promise<true> {
-    await this.renewer.retry(failed);
-    return true;
+  /** Takes a failed message of an unordered consumer. @returns false when its broker has not accepted it, and its lease still holds */
+  handBack(failed: FailedMessage & Failure): Promise<boolean> {
+    return this.renewer.retry(failed);
   }
 
   private begin(source: PopSource): void {
