@@ -13,7 +13,7 @@ import type { Sender } from './producer/sender.js';
 import { QueueReader } from './reading/queue-reader.js';
 import { INNER_PRODUCER_GROUP } from './reserved-names.js';
 
-interface ClientParts extends Pick<ClientSettings, 'clientId' | 'clock' | 'mqClientApiTimeoutMs' | 'namespace'> {
+interface ClientParts extends Pick<ClientSettings, 'clientId' | 'clock' | 'logger' | 'mqClientApiTimeoutMs' | 'namespace'> {
   readonly admin: AdminClient;
   readonly calls: BrokerCalls;
   readonly nameServers: NameServers;
@@ -31,6 +31,6 @@ export function clientDeadLetters(parts: ClientParts): DeadLetters {
   const store = new StoreReader(call);
   const reader = new QueueReader({ calls, table, routes, timeoutMs: callTimeoutMs });
   const refresh = (topic: string) => routes.refresh(topic);
-  const settings = { clientId, clock, callTimeoutMs, sendTimeoutMs: sending.sendMsgTimeoutMs, namespace };
+  const settings = { clientId, clock, logger: parts.logger, callTimeoutMs, sendTimeoutMs: sending.sendMsgTimeoutMs, namespace };
   return new DeadLetters({ ...settings, admin, call, store, calls, table, refresh, reader, sender: parts.createSender(sending) });
 }

@@ -8,6 +8,7 @@ import {
   type PushConsumerOptions,
   type ReceivedMessage,
 } from '../../src/client/index.js';
+import { DefaultReason } from '../../src/protocol/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Cluster, Inbox } from './cluster.js';
 import { SimulatedCluster } from './simulated-cluster.js';
@@ -336,6 +337,18 @@ describe('dead letters', () => {
       expect((await client.admin().messages.browse('T')).items).toHaveLength(1);
       expect(await states()).toBe('p');
     });
+  });
+
+  it.each<[string, () => ConsumeResult, string]>([
+    ['fails', () => ({ retry: true, reason: 'the mail server is down' }), 'the mail server is down'],
+    ['gives no reason', () => ({ retry: true }), DefaultReason.FAILED],
+    ['rejects it without a reason', () => ({ deadLetter: true }), DefaultReason.FAILED],
+  ])('gives a second letter its own reason when the listener of the first %s', async (_, onMessage, reason) => {
+    await consume();
+    await die(1);
+    await consume('mail', { subscriptions: new Map([['%DLQ%G', '*']]), maxReconsumeTimes: 0, onMessage });
+    await eventually(async () => (await client.deadLetters().list(['mail']))[0]?.messages === 1);
+    expect((await client.deadLetters().peek('mail')).letters).toMatchObject([{ reason }]);
   });
 
   it('refuses settings that make no sense', async () => {

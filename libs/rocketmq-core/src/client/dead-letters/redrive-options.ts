@@ -56,6 +56,8 @@ export interface RedriveResult {
   readonly redriven: number;
   readonly left: number;
   readonly unroutable: number;
+  /** Messages that were resent to their topic more than a day after they were sent, so that their idempotency keys may have expired. Missing if none. */
+  readonly aged?: number;
   /**
    * Why the run ended. `all`: it has passed every dead letter that was stored when it began. `failed`: `error` has the reason; the next run continues
    * after the last resent message.

@@ -3,6 +3,7 @@ import type { OffsetAdmin } from '../admin/offsets.js';
 import type { QueueRange } from '../admin/store-reader.js';
 import type { Span } from '../letter-state-record.js';
 import type { DeadLetterPlace, DeadLetterStatus } from './dead-letter.js';
+import { lengthOf } from './letter-states.js';
 import type { RedriveSettings } from './redrive-options.js';
 import type { StateLog } from './state-log.js';
 
@@ -11,6 +12,8 @@ export interface RedriveProgress {
   readonly queue: MessageQueue;
   /** Fixed at the start of the run, so that a message which fails again meanwhile is left to the next one. */
   readonly spans: readonly Span[];
+  /** Pending letters that the run does not read, because an earlier one has passed them. */
+  readonly passedOverCount?: number;
   statusAt?(queueOffset: number): DeadLetterStatus;
   beforeSend?(): Promise<void>;
   resent(queueOffset: number): Promise<void>;
@@ -35,6 +38,7 @@ export function progressByStates(log: StateLog, { from, places }: RedriveSetting
   return {
     queue: letters.queue,
     spans: spansAt(letters, places).flatMap((span) => (from === 'progress' ? states.unreadIn(span) : states.spansIn(span, ...taken))),
+    passedOverCount: from === 'progress' ? lengthOf(states.spansIn(letters, 'pending')) - lengthOf(states.unreadIn(letters)) : 0,
     statusAt: (queueOffset) => states.statusAt(queueOffset),
     beforeSend: () => log.assertWritable(),
     resent: (queueOffset) => log.mark([{ from: queueOffset, to: queueOffset + 1, state: 'resent', stateAt }]),

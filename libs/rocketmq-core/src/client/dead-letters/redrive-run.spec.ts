@@ -23,7 +23,7 @@ function dead(queueOffset: number, properties: Record<string, string> = { RETRY_
     sysFlag: 0,
     bodyCrc: 0,
     bodySize: 1,
-    bornTimestamp: 0,
+    bornTimestamp: new FakeClock().now(),
     bornHost: host,
     storeTimestamp: 0,
     storeHost: host,

@@ -1,11 +1,11 @@
 import { messageOf } from '../../base/index.js';
 import type { MessageExt } from '../../protocol/index.js';
-import { type Clock, sleep } from '../../runtime/index.js';
-import type { Span } from '../letter-state-record.js';
+import { type Clock, type Logger, sleep } from '../../runtime/index.js';
 import type { Sender } from '../producer/sender.js';
 import type { QueueReader } from '../reading/queue-reader.js';
 import { storedMessage } from '../received-message.js';
 import { deadLetterOf } from './dead-letter.js';
+import { LetterCursor } from './letter-cursor.js';
 import { type RedriveLock, RENEW_MS } from './redrive-lock.js';
 import type { RedriveFate, RedriveResult, RedriveSettings } from './redrive-options.js';
 import type { RedriveProgress } from './redrive-progress.js';
@@ -23,11 +23,15 @@ export interface RedriveRunParts {
   readonly sender: Pick<Sender, 'send'>;
   readonly lock: Pick<RedriveLock, 'hold'> | undefined;
   readonly clock: Clock;
+  readonly logger?: Logger | undefined;
   /** Time limit of one send with its attempts, ms. */
   readonly sendTimeoutMs: number;
 }
 
-const PAGE = 32;
+/** The shortest time for which `@Idempotent` keeps a key by default. A group that has forgotten the key of a message handles its copy again. */
+const IDEMPOTENCY_TTL_MS = 24 * 60 * 60_000;
+const AGED_WARNING =
+  'a redrive to a topic includes messages that are more than a day old. Their idempotency keys may have expired, so other groups that have already handled them may do so again';
 const SECOND_MS = 1000;
 /** A run makes up for late timers, but not for a long scan or a stalled broker, which would cause a burst. */
 const CATCH_UP_MS = 20;
@@ -35,11 +39,14 @@ const CATCH_UP_MS = 20;
 /**
  * One run over the dead letters of a group. Sends each message and stores that before the next one, so that a crash repeats at most one message, with
  * the same `redrivenFrom`.
+ *
+ * The oldest letter of all brokers goes first, because a key has letters on several of them if it has moved or its broker was away.
  */
 export class RedriveRun {
   private readonly counts: Record<RedriveFate, number> = { redriven: 0, left: 0, unroutable: 0 };
   /** The monotonic time at which `ratePerSecond` allows the next message. */
   private dueMs: number;
+  private agedCount = 0;
 
   constructor(private readonly parts: RedriveRunParts) {
     this.dueMs = parts.clock.monotonic();
@@ -47,7 +54,7 @@ export class RedriveRun {
 
   async run(): Promise<RedriveResult> {
     try {
-      for (const queue of this.parts.queues) await this.redriveQueue(queue);
+      await this.redriveAll(this.parts.queues.map((progress) => this.cursorOf(progress)));
       return this.result(this.ending());
     } catch (error) {
       if (this.aborted) return this.result('aborted');
@@ -68,50 +75,62 @@ export class RedriveRun {
     return this.isLimitReached ? 'limit' : 'all';
   }
 
-  private async redriveQueue(progress: RedriveProgress): Promise<void> {
+  private cursorOf(progress: RedriveProgress): LetterCursor {
+    const { settings, reader, readingGroup: group, lock } = this.parts;
+    return new LetterCursor(progress, {
+      read: async (queueOffset, countMax) => {
+        await lock?.hold();
+        return reader.read({ group, queue: progress.queue, queueOffset, countMax }, settings.signal);
+      },
+      passed: (queueOffset) => (settings.dryRun ? Promise.resolve() : progress.passed(queueOffset)),
+    });
+  }
+
+  private async redriveAll(cursors: readonly LetterCursor[]): Promise<void> {
     try {
-      for (const span of progress.spans) await this.redriveSpan(progress, span);
+      for (let next = await this.oldestOf(cursors); next !== undefined; next = await this.oldestOf(cursors)) {
+        await this.handle(next.message, next.cursor.progress);
+        next.cursor.advance();
+      }
+      for (const cursor of cursors) await cursor.savePosition();
     } catch (error) {
       // The first error names the cause.
-      await progress.finish?.().catch(() => undefined);
+      for (const { progress } of cursors) await progress.finish?.().catch(() => undefined);
       throw error;
     }
-    await progress.finish?.();
+    for (const { progress } of cursors) await progress.finish?.();
   }
 
-  private async redriveSpan(progress: RedriveProgress, { from, to }: Span): Promise<void> {
-    const { settings, reader, readingGroup: group, lock } = this.parts;
-    let offset = from;
-    while (offset < to && !this.aborted && !this.isLimitReached) {
-      await lock?.hold();
-      const countMax = Math.min(PAGE, to - offset);
-      const page = await reader.read({ group, queue: progress.queue, queueOffset: offset, countMax }, settings.signal);
-      const messages = page.messages.filter(({ queueOffset }) => queueOffset < to);
-      // At a gap the page is empty, and the broker names the next offset.
-      const reached = messages.length === 0 ? Math.min(page.nextOffset, to) : await this.redrivePage(messages, progress, offset);
-      if (reached <= offset) break;
-      offset = reached;
-      if (!settings.dryRun) await progress.passed(offset);
+  /** @returns undefined when the run is over */
+  private async oldestOf(cursors: readonly LetterCursor[]): Promise<{ cursor: LetterCursor; message: MessageExt } | undefined> {
+    const isOver = () => this.aborted || this.isLimitReached;
+    let oldest;
+    for (const cursor of cursors) {
+      const message = await cursor.peek(isOver);
+      if (message !== undefined && message.storeTimestamp < (oldest?.message.storeTimestamp ?? Infinity)) oldest = { cursor, message };
     }
+    return isOver() ? undefined : oldest;
   }
 
-  /** @returns the offset behind the last message that was handled */
-  private async redrivePage(messages: readonly MessageExt[], progress: RedriveProgress, offset: number): Promise<number> {
+  private async handle(message: MessageExt, progress: RedriveProgress): Promise<void> {
     const { settings } = this.parts;
-    let next = offset;
-    for (const message of messages) {
-      if (this.aborted || this.isLimitReached) break;
-      const letter = {
-        ...deadLetterOf(settings.group, storedMessage(message, progress.queue)),
-        ...progress.statusAt?.(message.queueOffset),
-      };
-      const fate = (await settings.isChosen(letter)) ? await this.redrive(message, progress) : 'left';
-      this.counts[fate] += 1;
-      next = message.queueOffset + 1;
-      if (fate === 'redriven' && !settings.dryRun) await progress.resent(message.queueOffset);
-      await settings.onEach?.(letter, fate);
-    }
-    return next;
+    const letter = {
+      ...deadLetterOf(settings.group, storedMessage(message, progress.queue)),
+      ...progress.statusAt?.(message.queueOffset),
+    };
+    const fate = (await settings.isChosen(letter)) ? await this.redrive(message, progress) : 'left';
+    this.counts[fate] += 1;
+    if (fate === 'redriven') this.noteAge(message);
+    if (fate === 'redriven' && !settings.dryRun) await progress.resent(message.queueOffset);
+    await settings.onEach?.(letter, fate);
+  }
+
+  /** Warns at the first such message, so that an operator can still stop a long run. */
+  private noteAge({ bornTimestamp }: MessageExt): void {
+    const { settings, clock, logger } = this.parts;
+    if (settings.to !== 'topic' || clock.now() - bornTimestamp <= IDEMPOTENCY_TTL_MS) return;
+    this.agedCount += 1;
+    if (this.agedCount === 1) logger?.log('warn', AGED_WARNING, { group: settings.group, sentAt: new Date(bornTimestamp).toJSON() });
   }
 
   private async redrive(message: MessageExt, progress: RedriveProgress): Promise<RedriveFate> {
@@ -143,6 +162,6 @@ export class RedriveRun {
 
   private result(ended: RedriveResult['ended']): RedriveResult {
     const { redriven, left, unroutable } = this.counts;
-    return { seen: redriven + left + unroutable, redriven, left, unroutable, ended };
+    return { seen: redriven + left + unroutable, redriven, left, unroutable, ...(this.agedCount > 0 && { aged: this.agedCount }), ended };
   }
 }

@@ -4,7 +4,7 @@ import { COMPRESSION_FLAGS, deliveryProperties } from '../consumer/push/delivery
 import type { Payload } from '../producer/outgoing.js';
 import { queueByKey } from '../producer/queue-choice.js';
 import type { Target } from '../producer/sender.js';
-import { DEAD_LETTER_ORIGIN, DEAD_LETTER_REASON } from '../reserved-names.js';
+import { DEAD_LETTER_ORIGIN, DEAD_LETTER_ORIGIN_QUEUE, DEAD_LETTER_REASON, originQueueText } from '../reserved-names.js';
 import { failedTopicOf, originTopicOf, REDRIVEN_FROM } from './dead-letter.js';
 import type { RetryPlace, RetryRoute } from './retry-route.js';
 
@@ -54,7 +54,6 @@ export async function redrivenMessage(
   const retry = await route?.(message, topic);
   const properties = resentProperties(message, topic, retry);
   properties.set(REDRIVEN_FROM, `${dlqTopic(group)}@${queue.brokerName}:${queue.queueId}:${message.queueOffset}`);
-  const shardingKey = shardingKeyOf(properties);
   return {
     payload: {
       topic: retry?.topic ?? topic,
@@ -67,15 +66,25 @@ export async function redrivenMessage(
       // Brokers before 4.9.3 fail on a send to a retry topic without a limit. Any limit above 0 lets the message pass.
       maxReconsumeTimes: retry === undefined ? undefined : RECONSUME_TIMES,
     },
-    target: retry?.target ?? (shardingKey === undefined ? 'any' : (queues) => queueByKey(queues, shardingKey)),
+    target: retry?.target ?? orderedTarget(message),
   };
+}
+
+/** The queue of the message's key, or else the one in which it was consumed in order. If that queue is gone, its messages still share one. */
+function orderedTarget({ properties }: MessageExt): Target {
+  const key = shardingKeyOf(properties);
+  if (key !== undefined) return (queues) => queueByKey(queues, key);
+  const origin = properties.get(DEAD_LETTER_ORIGIN_QUEUE);
+  if (origin === undefined) return 'any';
+  return (queues) => queues.find((queue) => originQueueText(queue) === origin) ?? queueByKey(queues, origin);
 }
 
 function resentProperties(message: MessageExt, topic: string, retry: RetryPlace | undefined): Map<string, string> {
   const properties = new Map(message.properties);
   for (const name of [...deliveryProperties, ...historyProperties]) properties.delete(name);
   if (retry === undefined) {
-    for (const name of [PropertyName.RETRY_TOPIC, PropertyName.ORIGIN_MESSAGE_ID, DEAD_LETTER_ORIGIN]) properties.delete(name);
+    for (const name of [PropertyName.RETRY_TOPIC, PropertyName.ORIGIN_MESSAGE_ID, DEAD_LETTER_ORIGIN, DEAD_LETTER_ORIGIN_QUEUE])
+      properties.delete(name);
     return properties;
   }
   if (retry.owner !== undefined) properties.set(PropertyName.ORIGIN_GROUP, retry.owner);
