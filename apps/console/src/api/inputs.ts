@@ -95,8 +95,11 @@ export const inputs = {
     body: z.string().min(1),
     tag: text.optional(),
     keys: z.array(text).max(64).optional(),
+    /** `queueKey` or `__SHARDINGKEY` is the sharding key, which chooses the queue. */
     properties: z.record(text, z.string()).optional(),
     delayMs: integer(1).optional(),
+    /** The queue for a message without a sharding key, if it still accepts messages. */
+    preferredQueue: z.strictObject({ brokerName: text, queueId: integer(0) }).optional(),
   }),
 
   'GET failures': none,

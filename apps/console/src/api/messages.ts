@@ -168,6 +168,8 @@ export interface ResendJob {
   readonly resent: number;
   /** Dead letters that do not name their original topic. */
   readonly unroutable: number;
+  /** Messages for the topic that are more than a day old, so that their idempotency keys may have expired. Set when the job has ended. */
+  readonly aged?: number;
   readonly failure?: Failure;
 }
 

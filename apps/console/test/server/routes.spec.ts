@@ -385,3 +385,20 @@ describe('dead letters', () => {
     expect((await inbox.until(4)).toSorted()).toEqual(['m0', 'm1', 'm2', 'm3']);
   });
 });
+
+it('sends a message to the queue of its sharding key, or else to the preferred queue', async () => {
+  await api.call('PUT topic', { topic, readQueueNums: 8, writeQueueNums: 8 });
+  const producer = client.producer({ group: 'shop' });
+  await producer.start();
+  const preferredQueue = { brokerName: 'broker-a', queueId: 7 };
+  const send = async (properties: Record<string, string>) =>
+    (await api.call('POST message', { topic, body: 'x', properties, preferredQueue })).place!;
+  for (const [name, shardingKey] of Object.entries({ queueKey: 'a', __SHARDINGKEY: 'b' })) {
+    const { queue } = await producer.send({ topic, body: 'x' }, { shardingKey });
+    const place = await send({ [name]: shardingKey });
+    expect(place).toMatchObject(queue);
+    const { properties } = await api.call('GET message', place);
+    expect(properties.filter(([, value]) => value === shardingKey)).toEqual([[name, shardingKey]]);
+  }
+  expect(await send({})).toMatchObject(preferredQueue);
+});

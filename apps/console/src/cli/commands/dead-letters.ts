@@ -11,6 +11,7 @@ import { bodyOf } from './message-report.js';
 import { dateOf } from './rows.js';
 
 const PAGE_SIZE = 32;
+const AGED_RISK = 'Their idempotency keys may have expired, so other groups that consume the topic may handle them a second time';
 
 const filterOptions = {
   id: optional('', listOf(name), 'select only messages with these comma-separated ids'),
@@ -156,9 +157,11 @@ const resendDeadLetter = defineCommand({
         signal: session.signal,
         onEach: () => advance(),
       });
-    const { seen, redriven, left, unroutable, ended, error } = await (dryRun && filter.brokerName === undefined
+    const { seen, redriven, left, unroutable, aged, ended, error } = await (dryRun && filter.brokerName === undefined
       ? resend()
       : changeLetters(session, { group, ...filter }, resend));
+    if (aged !== undefined)
+      session.output.note(`warning: ${aged} of the messages ${aged === 1 ? 'is' : 'are'} more than a day old. ${AGED_RISK}`);
     if (error !== undefined) session.fail(error);
     return {
       seen,

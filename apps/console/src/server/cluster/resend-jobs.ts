@@ -92,11 +92,12 @@ export class ResendJobs {
       if (fate === 'redriven') status.resent += 1;
       if (fate === 'unroutable') status.unroutable += 1;
     };
-    const { ended, error } = await this.client
+    const { ended, error, aged } = await this.client
       .deadLetters()
       .redrive(status.group, { ...options, onEach })
-      .catch((error: unknown) => ({ ended: options.signal?.aborted ? 'aborted' : 'failed', error }) as const);
+      .catch((error: unknown) => ({ ended: options.signal?.aborted ? 'aborted' : 'failed', error, aged: undefined }) as const);
     status.state = endStates[ended];
+    if (aged !== undefined) status.aged = aged;
     if (ended === 'failed') status.failure = failureOf(error);
     this.onEnd();
   }

@@ -1,4 +1,12 @@
-import { type ClusterResult, type MessageConsumption, messageTest, type MessageTrace, type ReceivedMessage } from 'rocketmq-core/client';
+import {
+  type ClusterResult,
+  type MessageConsumption,
+  messageTest,
+  type MessageQueue,
+  type MessageTrace,
+  type ReceivedMessage,
+  shardingKeyOf,
+} from 'rocketmq-core/client';
 import { DLQ_PREFIX, dlqTopic, isDlqTopic, PropertyName } from 'rocketmq-core/protocol';
 import type { Consumption, MessageFailure, MessagePlace, ParsedInput, Problem, TraceStep } from '../../api/index.js';
 import { ApiError, problemOf } from '../api-error.js';
@@ -78,6 +86,26 @@ const stepOf = (record: MessageTrace): TraceStep => ({
   ...('state' in record && { transactionState: record.state }),
 });
 
+async function sendMessage(view: ClusterView, { tag, preferredQueue, ...message }: ParsedInput<'POST message'>) {
+  // The producer writes this property itself.
+  const { queueKey: _, ...properties } = message.properties ?? {};
+  const given = new Map(Object.entries(message.properties ?? {}));
+  const shardingKey = shardingKeyOf(given);
+  const isPreferred = ({ brokerName, queueId }: MessageQueue) =>
+    brokerName === preferredQueue?.brokerName && queueId === preferredQueue.queueId;
+  const selector = preferredQueue && ((queues: readonly MessageQueue[]) => queues.find(isPreferred) ?? (queues[0] as MessageQueue));
+  // With these defaults, a key keeps its queue while a broker is away.
+  const options = shardingKey === undefined ? view.connection : ({ ...view.connection, defaults: '0.6' } as const);
+  // A lasting producer would appear among those of the applications, and miss a change that was just made to the topic.
+  return withClient(options, async (client) => {
+    const fifoShardingKey = given.has(PropertyName.SHARDING_KEY);
+    const producer = client.producer({ group: PRODUCER_GROUP, autoCreateTopic: false, fifoShardingKey });
+    await producer.start();
+    const outgoing = { ...message, tags: tag, ...(!fifoShardingKey && { properties }) };
+    return producer.send(outgoing, shardingKey === undefined ? { selector } : { shardingKey });
+  });
+}
+
 export const messageHandlers = {
   'GET messages': async (query, view) => pageOf(await search(view, query), messageRow),
 
@@ -130,14 +158,9 @@ export const messageHandlers = {
     };
   },
 
-  async 'POST message'({ tag, ...message }, view) {
+  async 'POST message'(message, view) {
     await requireTopic(view, message.topic);
-    // A lasting producer would appear among those of the applications, and miss a change that was just made to the topic.
-    return withClient(view.connection, async (client) => {
-      const producer = client.producer({ group: PRODUCER_GROUP, autoCreateTopic: false });
-      await producer.start();
-      const { messageId, status, queue, queueOffset } = await producer.send({ ...message, tags: tag });
-      return { messageId, status, place: message.delayMs === undefined ? { ...queue, queueOffset } : undefined };
-    });
+    const { messageId, status, queue, queueOffset } = await sendMessage(view, message);
+    return { messageId, status, place: message.delayMs === undefined ? { ...queue, queueOffset } : undefined };
   },
 } satisfies Partial<Handlers>;

@@ -334,6 +334,7 @@ export const zh: typeof en = {
     wouldResend: (messages) => `将重发 ${messages} 条`,
     read: (seen, total) => `已读取 ${seen} / ${total}`,
     unroutable: (messages) => `${messages} 条因原主题未知而跳过`,
+    aged: (messages) => `${messages} 条消息发送已超过一天，其幂等键可能已过期，其他消费者组可能会再次处理它们。`,
     sources: { progress: '待处理的死信', first: '包括已重发的死信' },
     targets: { group: '仅本消费者组', topic: '原主题的所有消费者组' },
     states: { running: '进行中', done: '已完成', stopped: '已停止', failed: '失败' },

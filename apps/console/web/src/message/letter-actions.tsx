@@ -4,7 +4,7 @@ import { ActionDialog } from '../components/action-dialog.js';
 import { ChoiceField } from '../components/fields.js';
 import { Badge, Notice } from '../components/status.js';
 import { ApiError, call, codeOf } from '../api/call.js';
-import type { Input, LetterState, LetterStatus, MessagePlace } from '../api/contract.js';
+import type { Input, LetterState, LetterStatus, MessagePlace, ResendJob } from '../api/contract.js';
 import { polling, useApi } from '../api/queries.js';
 import { useAllowed } from '../api/permissions.js';
 import { useI18n } from '../i18n/index.js';
@@ -31,8 +31,8 @@ export function TargetField({ group }: { group: string }) {
   return <ChoiceField name="to" label={to} choices={{ topic: targets.topic }} hint={orderly} />;
 }
 
-/** Waits for the end of the job. @returns the number of resent letters */
-async function resend(input: Input<'POST resend'>): Promise<number> {
+/** Waits for the end of the job. */
+async function resend(input: Input<'POST resend'>): Promise<ResendJob> {
   let job = await call('POST resend', input);
   while (job.state === 'running') {
     await new Promise((resolve) => setTimeout(resolve, jobPollMs));
@@ -41,7 +41,7 @@ async function resend(input: Input<'POST resend'>): Promise<number> {
     job = current;
   }
   if (job.failure) throw new ApiError(job.failure.code, job.failure.message);
-  return job.resent;
+  return job;
 }
 
 /** For a change that needs no confirmation. `run` returns the text to announce. */
@@ -67,6 +67,7 @@ interface LetterActionsProps {
 /** The actions that the states of the letters allow. A second resend, and one that reaches other groups, ask first. */
 export function LetterActions({ group, letters, button }: LetterActionsProps) {
   const { t, format } = useI18n();
+  const { message } = App.useApp();
   const to = useResendTarget(group);
   if (!useAllowed({ action: 'changeLetters', group })) return null;
   const placesIn = (state: LetterState, among = letters) =>
@@ -87,6 +88,10 @@ export function LetterActions({ group, letters, button }: LetterActionsProps) {
   const routable = letters.filter(({ topic, place }) => topic !== place.topic);
   const isRepeat = placesIn('pending', routable).length === 0;
   const places = placesIn(isRepeat ? 'resent' : 'pending', routable);
+  const resendTo = async (values: Pick<Input<'POST resend'>, 'to'>) => {
+    const { aged } = await resend({ ...values, group, places, from: isRepeat ? 'first' : 'progress' });
+    if (aged !== undefined) void message.warning(t.resend.aged(format.number(aged)), 10);
+  };
   const resendButton =
     isRepeat || to === 'topic' ? (
       <ActionDialog<Pick<Input<'POST resend'>, 'to'>>
@@ -96,13 +101,13 @@ export function LetterActions({ group, letters, button }: LetterActionsProps) {
         success={t.letters.states.resent}
         button={button}
         initialValues={{ to }}
-        run={(values) => resend({ ...values, group, places, from: isRepeat ? 'first' : 'progress' })}
+        run={resendTo}
       >
         {isRepeat && <Notice tone="warning" title={t.resend.againHint} />}
         <TargetField group={group} />
       </ActionDialog>
     ) : (
-      <ActionButton type="primary" {...button} run={async () => t.resend.resent(format.number(await resend({ group, places })))}>
+      <ActionButton type="primary" {...button} run={async () => t.resend.resent(format.number((await resend({ group, places })).resent))}>
         {t.resend.one}
       </ActionButton>
     );

@@ -41,9 +41,16 @@ function Failure({ message: { place, reconsumeTimes }, failure }: { message: Mes
   );
 }
 
-function SendAgain({ message: { topic, tag, keys, properties, userProperties }, body }: { message: MessageDetail; body: string }) {
-  const headers = properties.filter(([name]) => userProperties.includes(name)).map(([name, value]) => ({ name, value }));
-  return <SendMessage topic={topic} original={{ body, tag, keys: keys.join(' '), headers }} />;
+/** Of the system properties, a copy keeps only the key of a FIFO message. */
+const fifoKey = '__SHARDINGKEY';
+
+function SendAgain({ message, body }: { message: MessageDetail; body: string }) {
+  const { topic, tag, keys, properties, userProperties, place } = message;
+  const headers = properties
+    .filter(([name]) => userProperties.includes(name) || name === fifoKey)
+    .map(([name, value]) => ({ name, value }));
+  const queue = { brokerName: place.brokerName, queueId: place.queueId };
+  return <SendMessage topic={topic} original={{ body, tag, keys: keys.join(' '), headers }} preferredQueue={queue} />;
 }
 
 function Detail({ message }: { message: MessageDetail }) {

@@ -2,6 +2,7 @@ import { App, Button, Form, Input } from 'antd';
 import { ActionDialog } from '../components/action-dialog.js';
 import { IntegerField, splitList, TextField } from '../components/fields.js';
 import { call } from '../api/call.js';
+import type { Input as ApiInput } from '../api/contract.js';
 import { polling, useApi } from '../api/queries.js';
 import { useI18n } from '../i18n/index.js';
 
@@ -42,8 +43,12 @@ function HeaderFields() {
 
 const permWrite = 2;
 
+interface SendMessageProps extends Pick<ApiInput<'POST message'>, 'topic' | 'preferredQueue'> {
+  readonly original?: MessageValues;
+}
+
 /** `original` fills the form. A topic that is known to take no messages has no button. */
-export function SendMessage({ topic, original }: { topic: string; original?: MessageValues }) {
+export function SendMessage({ topic, original, preferredQueue }: SendMessageProps) {
   const { t } = useI18n();
   const { message } = App.useApp();
   const { kind, brokers = [] } = useApi('GET topic', { topic }, polling.never).data ?? {};
@@ -56,6 +61,7 @@ export function SendMessage({ topic, original }: { topic: string; original?: Mes
       tag,
       keys: splitList(keys),
       properties,
+      preferredQueue,
       delayMs: delaySeconds && delaySeconds * 1000,
     });
     if (status !== 'SEND_OK') void message.warning(t.messages.notDurable(status));
