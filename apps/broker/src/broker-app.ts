@@ -21,6 +21,7 @@ import { withSharedMemory } from './processes/child-settings.js';
 import { recordStores, refuseMissingStores } from './processes/known-stores.js';
 import { hasChildren, processProblem } from './processes/process-problem.js';
 import { refuseStrandedStores } from './processes/store-folders.js';
+import { warnIfUnreachable } from './reachability-warnings.js';
 
 const STOP_TIMEOUT_MS = 5000;
 
@@ -84,6 +85,7 @@ class BrokerService implements Service {
     await this.host.start(stopping);
     if (stopping?.aborted) return;
     await recordStores(this.settings);
+    await warnIfUnreachable(this.settings, this.host.address, this.logger);
     const { brokerName, brokerClusterName: cluster, grpcServerPort, isGrpcPortDefault } = this.settings;
     await this.host.openGateway({ ...this.settings, grpcServerPort: isGrpcPortDefault ? undefined : grpcServerPort }, this.logger);
     if (stopping?.aborted) return;

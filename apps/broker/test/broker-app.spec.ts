@@ -46,6 +46,21 @@ describe('rocketmq-broker', () => {
     expect(process.stderr).toContain('--grpcServerPort');
   });
 
+  it.each([
+    ['autoCreateTopicEnable=true', "unexpected argument 'autoCreateTopicEnable'. To set it, write --autoCreateTopicEnable=<value>"],
+    ['broker.conf', "unexpected argument 'broker.conf'. Pass a setting as --name=value, and a configuration file with -c"],
+  ])('refuses the argument %s and shows how to pass it', async (word, message) => {
+    const { process, end } = start([...flags(), word]);
+    expect([await end, process.stderr]).toEqual([64, `error: ${message}\n`]);
+  });
+
+  it('warns if it has no name server, and if it advertises an address on which it does not listen', async () => {
+    const { process } = start(flags({ brokerIP1: '127.0.0.2' }));
+    await process.line('ready');
+    expect(process.stdout).toContain('no name server is configured');
+    expect(process.stdout).toMatch(/advertises 127\.0\.0\.2:\d+ but listens only on 127\.0\.0\.1/);
+  });
+
   it('starts without TLS options of Java whose files are missing, unless they demand TLS', async () => {
     const JAVA_OPT = `-Xmx1g -Dtls.server.certPath=${folder}/mq.pem -Dtls.server.keyPath=${folder}/mq.key`;
     const enforcing = start(flags(), undefined, { JAVA_OPT, JAVA_OPT_EXT: '-Dtls.server.mode=enforcing' });

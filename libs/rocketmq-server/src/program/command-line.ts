@@ -15,6 +15,15 @@ const NO_PROXY =
 const startsProxy = (argv: readonly string[]) =>
   argv.some((word, at) => /^--(enable-proxy|proxyConfigPath)\b/.test(word) || (word === '-pc' && argv[at + 1]?.endsWith('.json') === true));
 
+/** Many published commands for Apache's broker end in `autoCreateTopicEnable=true`. The value is left out, because it may be a password. */
+function unexpectedWord(word: string, table: SettingTable): string {
+  const key = word.replace(/=.*/s, '');
+  const remedy = Object.hasOwn(table, key)
+    ? `To set it, write --${key}=<value>`
+    : 'Pass a setting as --name=value, and a configuration file with -c';
+  return `error: unexpected argument '${key}'. ${remedy}`;
+}
+
 /**
  * Reads the command line, which has a flag for each setting and the short flags of Apache's start scripts.
  * @param manifest package.json of the program, with its name, version and description
@@ -26,7 +35,7 @@ export function readCommandLine(table: SettingTable, { argv, stdout, stderr }: P
     .description(description)
     .option('-c, --configFile <file>', 'Configuration file in Java properties format.')
     .option('-p, --printConfigItem', 'Print the settings in effect and exit.')
-    .allowExcessArguments(false)
+    .allowExcessArguments()
     .exitOverride()
     .configureOutput({ writeOut: (text) => stdout.write(text), writeErr: (text) => stderr.write(text) });
   for (const [key, setting] of Object.entries(table)) {
@@ -39,6 +48,8 @@ export function readCommandLine(table: SettingTable, { argv, stdout, stderr }: P
   try {
     if (startsProxy(argv)) command.error(NO_PROXY);
     command.parse([...argv], { from: 'user' });
+    const [word] = command.args;
+    if (word !== undefined) command.error(unexpectedWord(word, table));
   } catch (error) {
     if (error instanceof CommanderError) return { kind: error.exitCode === 0 ? 'answered' : 'refused' };
     throw error;
