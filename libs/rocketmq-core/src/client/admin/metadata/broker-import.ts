@@ -15,7 +15,7 @@ import {
 } from '../../../protocol/index.js';
 import { AclAdmin } from '../acls.js';
 import type { AdminCall } from '../admin-call.js';
-import type { BrokerAddress } from '../cluster-result.js';
+import { type BrokerAddress, unlessCallRefused } from '../cluster-result.js';
 import { GroupAdmin } from '../groups.js';
 import { setOffset } from '../set-offset.js';
 import { attributeChange, TopicAdmin } from '../topics.js';
@@ -61,6 +61,7 @@ function userException({ password }: UserInfo, current: UserInfo | undefined): V
 export class BrokerImport {
   private readonly reader: MetadataReader;
   private readonly options: ImportOptions;
+  private readonly runningGroups = new Map<string, boolean>();
 
   constructor(
     private readonly call: AdminCall,
@@ -138,8 +139,26 @@ export class BrokerImport {
       nameOf: ({ group, topic, queueId }) => `${topic}@${group} queue ${queueId}`,
       isSame: ({ offset }, current) => offset === current.offset,
       exception: (row, current) => (this.options.forceOffsets === true ? undefined : this.adjustOffset(row, current)),
+      effect: (row, current) => this.describeRewind(row, current),
       put: (row) => this.commit(row),
     });
+  }
+
+  private async describeRewind({ group, offset }: ExportedOffset, current: ExportedOffset): Promise<string | undefined> {
+    const count = current.offset - offset;
+    if (count <= 0) return undefined;
+    const subject = (await this.isRunning(group)) ? 'the running group' : 'the group';
+    return `${subject} moves back from offset ${current.offset} to ${offset}, and consumes ${count} ${count === 1 ? 'message' : 'messages'} again`;
+  }
+
+  /** A user may have the permission to import offsets without that to list the members of a group. */
+  private async isRunning(group: string): Promise<boolean> {
+    const { call, broker, options, runningGroups } = this;
+    if (!runningGroups.has(group)) {
+      const members = await new GroupAdmin(call, new TopicAdmin(call)).connections(group, broker.address, options).catch(unlessCallRefused);
+      runningGroups.set(group, members !== undefined);
+    }
+    return runningGroups.get(group) === true;
   }
 
   /** In a queue with other messages, the group would skip as many as it had consumed at the old broker. */

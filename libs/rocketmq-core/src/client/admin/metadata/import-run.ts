@@ -33,6 +33,8 @@ export interface TableImport<T> {
   readonly isSame: (row: T, current: T) => boolean;
   /** Decides a row that must not simply be written. */
   readonly exception?: (row: T, current: T | undefined) => Promise<Verdict | undefined> | Verdict | undefined;
+  /** Describes an effect of changing a row that the operator may not expect. */
+  readonly effect?: (row: T, current: T) => Promise<string | undefined>;
   readonly put: (row: T, current: T | undefined) => Promise<unknown>;
 }
 
@@ -70,8 +72,9 @@ export class ImportRun {
       };
     const exception = await plan.exception?.(row, current);
     if (exception !== undefined) return exception;
+    const reason = current === undefined ? undefined : await plan.effect?.(row, current);
     if (dryRun !== true) await plan.put(row, current);
-    return { outcome: current === undefined ? 'created' : 'changed' };
+    return { outcome: current === undefined ? 'created' : 'changed', ...(reason !== undefined && { reason }) };
   }
 }
 
