@@ -19,7 +19,8 @@ const place = topic.extend({ brokerName: text, queueId: integer(0, 65_535), queu
 const message = topic.extend({ offsetMessageId: z.string().regex(/^(?:[\dA-F]{32}|[\dA-F]{56})$/i, 'expected an offset message id') });
 
 const topicSettings = topic.extend({
-  readQueueNums: integer(1, 1024),
+  /** Default: every queue that is or was writable. */
+  readQueueNums: integer(1, 1024).optional(),
   writeQueueNums: integer(1, 1024),
   perm: z.literal([0, 2, 4, 6]).default(6),
   /** Default: all brokers for a new topic, its brokers for an existing one. */

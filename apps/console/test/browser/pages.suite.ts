@@ -63,7 +63,7 @@ export function pagesSuite(server: ClusterKind): void {
     await viewer.fill({ Name: '<b>invoices</b>' });
     await viewer.click('Create');
     await viewer.sees('The input is not valid');
-    await viewer.submit({ Name: 'invoices', 'Write queues': '1', 'Read queues': '1' });
+    await viewer.submit({ Name: 'invoices', 'Write queues': '1' });
 
     await viewer.click('Send message');
     await viewer.click('Add property');
@@ -74,6 +74,8 @@ export function pagesSuite(server: ClusterKind): void {
 
     await viewer.click('Edit');
     await viewer.choose('Read only');
+    await viewer.fill({ 'Write queues': '2', 'Read queues': '1' });
+    await viewer.sees('Consumers will read only 1 of the 2 queues');
     await viewer.submit({ 'Write queues': '2', 'Read queues': '3' });
     await viewer.seesColumn('Brokers', 'Permission', ['Read only']);
     expect(await config()).toMatchObject({ writeQueueNums: 2, readQueueNums: 3, perm: 4 });

@@ -48,14 +48,20 @@ const changes: readonly Change[] = [
   { line: 'joinBroker -b b', given: ['updateTopic -t parcels -r 1 -w 1 --brokerName a'], ...onlyB, isDone: accepts({ topic: 'parcels' }) },
   { line: 'retireBroker -b b --settle 0s --leaveOut audit,billing', ...onlyB, isDone: refuses },
   { line: `updateTopic -c ${CLUSTER} -t parcels -r 1 -w 1`, typo: [CLUSTER, 3], withoutB: 'warns', isDone: accepts({ topic: 'parcels' }) },
+  { line: `updateTopic -c ${CLUSTER} -t orders -r 1 -w 1 -p 4`, typo: [CLUSTER, 3], isDone: refuses },
   { line: 'updateTopicPerm -t orders -p 4', typo: ['orders', 3], isDone: refuses },
   { line: 'updateOrderConf -t orders -m put -v a:1 --moveKeys', typo: ['orders', 0], only: 'b', withoutB: 'succeeds', isDone: refuses },
   { line: 'deleteTopic -t orders', typo: ['orders', 3], again: 3, isDone: refuses },
   {
     line: `updateSubGroup -c ${CLUSTER} -g audit -s false`,
     typo: [CLUSTER, 3],
-    withoutB: 'warns',
     isDone: (broker) => bed.waiting('audit', broker).then(() => false, isNoPermission),
+  },
+  {
+    line: `updateSubGroup -c ${CLUSTER} -g mail`,
+    typo: [CLUSTER, 3],
+    withoutB: 'warns',
+    isDone: async (broker) => (await bed.admin.groups.configs(bed.addresses[broker])).has('mail'),
   },
   {
     line: 'setConsumeMode -g audit -t orders -m POP',
@@ -140,7 +146,7 @@ function advised(line: string, stderr: string): string {
 
 it('has a row for every command that changes something', () => {
   const commands = Object.values(commandGroups).flatMap((group) => group.map(({ name }) => name));
-  expect([...changes.map(commandOf), ...changingNoCluster.trim().split(/\s+/)].sort()).toEqual(commands.sort());
+  expect([...new Set(changes.map(commandOf)), ...changingNoCluster.trim().split(/\s+/)].sort()).toEqual(commands.sort());
 });
 
 describe.each(changes.map((change) => [commandOf(change), change] as const))('%s', (_, change) => {

@@ -1,3 +1,6 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Cluster } from '../../../../libs/rocketmq-core/test/client/cluster.js';
 import { eventually } from '../../../../libs/rocketmq-core/testing/index.js';
 import { jsonRows, runLine } from './terminal.js';
@@ -19,11 +22,40 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.stop());
 
-it('updateTopic hides a queue with a backlog only if -r is given', async () => {
+it('updateTopic hides a queue only if -r is given', async () => {
   const { stdout, stderr } = await runLine('updateTopic -t refunds -p 4 --json', options());
-  expect(JSON.parse(stdout)).toMatchObject([{ readQueueNums: 8 }, { readQueueNums: 16 }]);
+  expect(JSON.parse(stdout)).toMatchObject([{ readQueueNums: 16 }, { readQueueNums: 16 }]);
   expect(stderr).toContain('refunds keeps its 16 read queues');
   expect(await rows('updateTopic -t refunds -r 8')).toMatchObject([{ readQueueNums: 8 }, { readQueueNums: 8 }]);
+});
+
+it('topic create makes every write queue readable, and warns if -r prevents that', async () => {
+  expect(await rows('topic create parcels -w 16')).toMatchObject([{ readQueueNums: 16 }, { readQueueNums: 16 }]);
+  expect((await runLine('topic create mails -w 16 -r 8', options())).stderr).toContain('consumers will read only 8 of the 16 queues');
+});
+
+it('import says that it moves a running group back, also in a dry run', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'rocketmq-import-'));
+  const file = join(folder, 'cluster.json');
+  const { groups, offsets } = (await cluster.client()).admin();
+  await groups.createOrUpdate({ groupName: 'audit' });
+  const queue = { topic: 'refunds', brokerName: 'broker-b', queueId: 15 };
+  try {
+    await offsets.commit('audit', queue, 0);
+    await rows(`export --to ${file} --only offsets`);
+    for (const group of ['audit', 'billing']) await offsets.commit(group, queue, 1);
+    for (const [flag, offset] of [
+      [' --dryRun', 1],
+      ['', 0],
+    ] as const) {
+      const { stderr } = await runLine(`import --from ${file} --overwrite${flag}`, options());
+      expect(stderr).toContain('refunds@billing queue 15: changed: the running group moves back from offset 1 to 0');
+      expect(stderr).toContain('refunds@audit queue 15: changed: the group moves back');
+      expect(await offsets.consumerOffset('billing', queue)).toBe(offset);
+    }
+  } finally {
+    await rm(folder, { recursive: true });
+  }
 });
 
 it('broker remove names a command that skips the backlog of a dropped topic, even in a queue that is no longer writable', async () => {

@@ -144,6 +144,18 @@ describe('topics', () => {
   });
 });
 
+it('keeps every queue readable that is or was writable if the number of read queues is omitted', async () => {
+  const parcels = { topic: 'parcels' };
+  const readQueues = async () => (await client.admin().catalog.topics()).items.find(({ topic }) => topic === 'parcels')?.readQueues;
+  await api.call('POST topic', { ...parcels, writeQueueNums: 3 });
+  expect(await readQueues()).toBe(3);
+  for (const writeQueueNums of [12, 2]) {
+    await api.call('PUT topic', { ...parcels, writeQueueNums });
+    expect(await readQueues()).toBe(12);
+  }
+  await api.call('DELETE topic', parcels);
+});
+
 it('changes the queues of an ordered topic with waiting messages only with moveKeys', async () => {
   const producer = client.producer({ group: 'shop' });
   await producer.start();

@@ -41,8 +41,8 @@ export function planOf(topics: readonly TopicSettings[], { groups, permissions }
 
 function configOf({
   topic,
-  readQueueNums = QUEUES,
   writeQueueNums = QUEUES,
+  readQueueNums = Math.max(QUEUES, writeQueueNums),
   perm = 6,
   order = false,
   attributes = new Map<string, string>(),

@@ -4,6 +4,7 @@ import { type Clock, type Logger, Loop, type Random, type Timer } from '../runti
 import type { RemotingClient } from './client.js';
 import { NameServerSelection, parseAddressList } from './name-server-selection.js';
 import type { Answer, CallOptions } from './ports.js';
+import { SilentServers } from './silent-servers.js';
 import { fetchText } from './sockets/fetch-text.js';
 
 /** Where the list of name servers comes from. */
@@ -51,6 +52,8 @@ const LIST_SIZE_MAX = 64 * 1024;
 
 /** The name servers of one cluster. A request goes to one after the other until one answers. */
 export class NameServers {
+  /** @internal */
+  readonly silent: SilentServers;
   private readonly selection: NameServerSelection;
   private readonly refreshing: Loop | undefined;
   private readonly stopping = new AbortController();
@@ -59,6 +62,7 @@ export class NameServers {
 
   constructor(private readonly options: NameServersOptions) {
     const { source, random, clock, logger } = options;
+    this.silent = new SilentServers(clock);
     this.selection = new NameServerSelection(random, source.kind === 'fixed' ? source.addresses : []);
     if (source.kind === 'fixed') return;
     const run = () => this.refreshAgain(source.url);
@@ -115,7 +119,7 @@ export class NameServers {
       const serversLeft = Math.max(this.addresses.length - attempt + 1, 1);
       const timeoutMs = Math.ceil((deadlineMs - clock.monotonic()) / serversLeft);
       try {
-        const answer = await client.invoke(address, command, header, { ...options, timeoutMs });
+        const answer = await this.silent.observe(address, client.invoke(address, command, header, { ...options, timeoutMs }));
         if (answer.remark !== NOT_READY_REMARK || serversLeft <= 1) return answer;
         this.selection.failed(address);
       } catch (error) {
@@ -129,7 +133,11 @@ export class NameServers {
   /** Asks every name server except the current one. @returns the answers that have arrived in time @internal */
   async invokeOthers<C extends Command>(command: C, header: HeaderOf<C['request']>, options: CallOptions): Promise<Answer<C>[]> {
     const others = this.addresses.filter((address) => address !== this.selection.current);
-    const results = await Promise.allSettled(others.map((address) => this.options.client.invoke(address, command, header, options)));
+    const ask = (address: string) =>
+      this.silent.ask(address, options.timeoutMs, (timeoutMs) =>
+        this.options.client.invoke(address, command, header, { ...options, timeoutMs }),
+      );
+    const results = await Promise.allSettled(others.map(ask));
     return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   }
 

@@ -25,4 +25,9 @@ export class Cooldown {
     this.endsMs.set(key, this.clock.monotonic() + this.periodMs);
     return true;
   }
+
+  /** Ends the period of a key early. @internal */
+  end(key = ''): void {
+    this.endsMs.delete(key);
+  }
 }

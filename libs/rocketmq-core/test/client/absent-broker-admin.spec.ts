@@ -56,6 +56,8 @@ it('fails every change that misses a broker, even if that broker was read-only',
     () => admin.offsets.clone(group, 'audit'),
     () => admin.groups.setMayRead(group, topic, false),
     () => admin.groups.setConsumeMode(group, topic, 'POP'),
+    () => admin.groups.createOrUpdate({ groupName: group, consumeEnable: false }),
+    () => admin.topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1, perm: 4 }),
     () => admin.metadata.export(),
     () => admin.metadata.import(exported),
     () => admin.procedures.shrink(topic, { queues: 1 }),
@@ -84,11 +86,13 @@ it('only warns when it creates or lists, and makes the changes that do not conce
   await cluster.stopBroker('b');
   await admin.topics.createOrUpdate({ topic: 'parcels' }, { cluster: 'DefaultCluster' });
   await admin.offsets.reset(group, 'parcels');
+  await admin.topics.createOrUpdate({ topic: 'parcels', perm: 4 }, { cluster: 'DefaultCluster' });
   await admin.topics.delete('parcels');
   await admin.groups.delete(group, { target: { cluster: 'west' } });
   expect(await client.deadLetters().dismiss(group, { places: [{ ...queueOn('a'), queueOffset: 0 }] })).toBe(1);
   for (const again of [admin, client.admin()]) expect((await again.catalog.queues(topic)).items).toHaveLength(1);
   expect(warnings).toEqual([
+    expect.stringContaining('b is not running, so topic parcels was not created'),
     expect.stringContaining('b is not running, so topic parcels was not created'),
     expect.stringContaining('b is not running, so lists and counts'),
   ]);

@@ -78,20 +78,16 @@ export function describeWaitingMessages(clientOf: () => ClientInstance): void {
     expect(bodies).toEqual(['late']);
   });
 
-  it('an update that omits readQueueNums keeps queues readable while they are unconsumed or writable', async () => {
+  it('an update that omits readQueueNums keeps every queue readable that is or was writable', async () => {
     const topic = 'wide';
-    const { admin, producer, queue, stored } = await prepare(topic, 16);
-    const update = async (writeQueueNums?: number) => {
-      await admin.topics.createOrUpdate({ topic, writeQueueNums });
+    const { admin } = await prepare(topic, 16);
+    const update = async (counts: { readQueueNums?: number; writeQueueNums?: number }) => {
+      await admin.topics.createOrUpdate({ topic, ...counts });
       return (await admin.topics.config(topic, await admin.cluster.masterOf(brokerName)))?.readQueueNums;
     };
-    await producer.send({ topic, body: 'waiting' }, { queue });
-    await stored();
-    expect(await update()).toBe(16);
-    await admin.groups.createOrUpdate({ groupName: 'wide-readers' });
-    await admin.offsets.commit('wide-readers', queue, 0);
-    expect(await update()).toBe(16);
-    await admin.offsets.commit('wide-readers', queue, 1);
-    expect([await update(12), await update()]).toEqual([12, 8]);
+    expect(await update({})).toBe(16);
+    expect(await update({ writeQueueNums: 20 })).toBe(20);
+    expect(await update({ readQueueNums: 8, writeQueueNums: 12 })).toBe(8);
+    expect(await update({})).toBe(12);
   });
 }

@@ -2,7 +2,7 @@ import type { BrokerFigures } from 'rocketmq-core/client';
 import { defaulted, defineCommand, flag, repeatable, required } from '../definition/command.js';
 import { boolean, name, text } from '../definition/values.js';
 import { warnOfStopped } from './absent-brokers.js';
-import { askBrokers, changeBrokers, clusterOption, findBrokers, findScope, targetOptions } from './lookups.js';
+import { askBrokers, changeBrokers, clusterOption, findBrokers, findListedScope, targetOptions } from './lookups.js';
 import { sortedByName } from './rows.js';
 
 const loadOf = ({ version, putPerSecond, getPerSecond, diskUsedRatio }: BrokerFigures, withUnits: boolean) => ({
@@ -26,7 +26,7 @@ const clusterList = defineCommand({
     ...repeatable,
   },
   async run({ clusterName, moreStats }, session) {
-    warnOfStopped(session, await findScope(session, { clusterName }));
+    warnOfStopped(session, await findListedScope(session, { clusterName }));
     return session.each('brokers', await findBrokers(session, { clusterName }), async ({ cluster, brokerName, brokerId, address }) => {
       // A broker that does not answer keeps its row.
       const figures = await session.admin.cluster.figures(address).catch((error: unknown) => void session.fail(error, brokerName));

@@ -149,7 +149,12 @@ const updateSubGroup = defineCommand({
   run: ({ brokerAddr, clusterName, brokerName, notifyConsumerIdsChanged, ...settings }, session) =>
     changeBrokers(
       session,
-      { brokerAddr, clusterName, brokerName, report: (scope) => warnOfAbsent(session, scope, 'updateSubGroup') },
+      {
+        brokerAddr,
+        clusterName,
+        brokerName,
+        report: (scope) => (settings.consumeEnable ? warnOfAbsent(session, scope, 'updateSubGroup') : reportAbsent(session, scope)),
+      },
       'masters',
       async (address) => {
         await session.admin.groups.createOrUpdate({ ...settings, notifyConsumerIdsChangedEnable: notifyConsumerIdsChanged }, { address });

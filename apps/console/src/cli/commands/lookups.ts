@@ -56,25 +56,34 @@ async function assertNotStopped(
 }
 
 /** The brokers that a command concerns, including the absent ones. @throws NotFound for an unknown cluster or broker */
-export async function findScope(session: Session, { clusterName, brokerName }: Target, topic?: string): Promise<BrokerScope> {
+export async function findScope(session: Session, target: Target, topic?: string): Promise<BrokerScope> {
+  return session.admin.cluster.scope(await choiceOf(session, target, topic));
+}
+
+/** As `findScope`, for a listing, which asks only one name server. */
+export async function findListedScope(session: Session, target: Target, topic?: string): Promise<BrokerScope> {
+  return session.admin.cluster.scope(await choiceOf(session, target, topic), {}, 'one name server');
+}
+
+async function choiceOf(session: Session, { clusterName, brokerName }: Target, topic: string | undefined) {
   if ((clusterName ?? brokerName) !== undefined) await findBrokers(session, { clusterName, brokerName });
-  return session.admin.cluster.scope({ topic, cluster: clusterName, brokerNames: brokerName === undefined ? undefined : [brokerName] });
+  return { topic, cluster: clusterName, brokerNames: brokerName === undefined ? undefined : [brokerName] };
 }
 
 /** With `-b` there is no scope, because that option works without a name server. */
-async function addressesOf(session: Session, target: Target, roles: Roles) {
+async function addressesOf(session: Session, target: Target, roles: Roles, find: typeof findScope) {
   const { brokerAddr, clusterName, brokerName } = target;
   if (brokerAddr !== undefined && (clusterName ?? brokerName) !== undefined)
     throw new UsageError(`-b and ${clusterName === undefined ? '--brokerName' : '-c'} cannot be used together`);
   if (brokerAddr !== undefined) return { masters: [brokerAddr], slaves: [], scope: undefined };
   const slaves = (await findBrokers(session, target)).filter(({ role }) => role === 'slave' && roles !== 'masters');
-  const scope = await findScope(session, target);
+  const scope = await find(session, target);
   return { masters: scope.masters.map((master) => master.address), slaves, scope };
 }
 
 /** Asks each broker of the target, by default those of all clusters. */
 export async function askBrokers<R>(session: Session, target: Target, roles: Roles, ask: (address: string) => Promise<R>): Promise<R[]> {
-  const { masters, slaves, scope } = await addressesOf(session, target, roles);
+  const { masters, slaves, scope } = await addressesOf(session, target, roles, findListedScope);
   if (scope !== undefined) {
     warnOfStopped(session, scope);
     for (const set of scope.absent) if (!scope.stopped.includes(set)) session.fail('the replica set has no master', set.brokerName);
@@ -102,8 +111,8 @@ export async function targetOrOnlyCluster(session: Session, target: Target): Pro
 interface ChangeTarget extends Target {
   /** An absent broker is missed only if it has this topic. */
   readonly topic?: string;
-  /** Replaces `reportAbsent`. */
-  readonly report?: (scope: BrokerScope) => void;
+  /** Replaces `reportAbsent`. Its second argument includes the absent brokers that do not have the topic. */
+  readonly report?: (concerned: BrokerScope, whole: BrokerScope) => void;
 }
 
 /**
@@ -118,8 +127,8 @@ export async function changeBrokers<R extends object>(
   change: (address: string) => Promise<R>,
 ) {
   const target = await targetOrOnlyCluster(session, named);
-  const { masters, slaves, scope } = await addressesOf(session, target, roles);
-  const concerned = topic !== undefined && scope?.absent.length ? await findScope(session, target, topic) : scope;
+  const { masters, slaves, scope } = await addressesOf(session, target, roles, findScope);
+  const concerned = topic !== undefined && scope?.absent.length ? await findScope(session, target, topic) : undefined;
   const followers = slaves.filter(({ brokerName }) => namesOf(scope?.masters ?? []).includes(brokerName)).map((slave) => slave.address);
   const changeAll = (addresses: readonly string[]) =>
     session.each('brokers', addresses, async (address) => ({ address, ...(await change(address)) }));
@@ -127,7 +136,7 @@ export async function changeBrokers<R extends object>(
   if (!session.hasFailures) rows.push(...(await changeAll(followers)));
   else if (followers.length > 0)
     session.output.note(`the change failed on at least one master, so it was not applied to these slaves: ${followers.join(', ')}`);
-  if (concerned !== undefined) report(concerned);
+  if (scope !== undefined) report(concerned ?? scope, scope);
   return rows;
 }
 

@@ -2,12 +2,13 @@ import { defaulted, defineCommand, flag, optional, required, unsupported } from 
 import { NotFound, UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
 import { attributeChanges, boolean, expected, integer, name, oneOf, type ValueType } from '../definition/values.js';
-import { type BrokerScope, namesOf, noteReach, warnOfAbsent } from './absent-brokers.js';
+import { type BrokerScope, namesOf, noteReach, reportAbsent, warnOfAbsent } from './absent-brokers.js';
 import { announceKeyMoves, moveKeysOption, onBrokers } from './key-moves.js';
 import { changeBrokers, findBrokers, findRoute, findScope, onlyCluster, type Target, targetOptions, topicOption } from './lookups.js';
 
 const queueCount = integer(1, 65_535);
 const permission = integer(0, 7);
+const READ_WRITE = 6;
 const PERMISSION_HELP = 'the topic permission: 2 (write-only), 4 (read-only) or 6 (read and write)';
 
 const queuesByBroker: ValueType<Map<string, number>> = {
@@ -40,10 +41,10 @@ const updateTopic = defineCommand({
     readQueueNums: optional(
       'r',
       queueCount,
-      'the number of queues that consumers read from (default: 8); if omitted, queues that are in use stay readable',
+      'the number of queues that consumers read from (default: 8); if omitted, every queue that is or was writable stays readable',
     ),
     writeQueueNums: defaulted('w', queueCount, 'the number of queues that producers write to', 8),
-    perm: defaulted('p', permission, PERMISSION_HELP, 6),
+    perm: defaulted('p', permission, PERMISSION_HELP, READ_WRITE),
     order: defaulted(
       'o',
       boolean,
@@ -63,17 +64,26 @@ const updateTopic = defineCommand({
     const settings = { topic, readQueueNums, writeQueueNums, perm, order };
     const fixed = order ? await fixedQueues(session, target, settings) : undefined;
     await announceKeyMoves(session, [{ topic, brokers: await onBrokers(session, target, settings), fixed }], moveKeys);
-    const report = (scope: BrokerScope) => warnOfAbsent(session, scope, 'updateTopic');
-    const rows = await changeBrokers(session, { ...target, report }, 'masters', async (address) => {
+    if (readQueueNums !== undefined && readQueueNums < writeQueueNums)
+      session.output.note(
+        `consumers will read only ${readQueueNums} of the ${writeQueueNums} queues that producers write to; omit -r to make them all readable`,
+      );
+    const closes = (perm & READ_WRITE) !== READ_WRITE;
+    // A refusal ends the command, whereas an absent broker does not.
+    const missed: BrokerScope[] = [];
+    const report = (holders: BrokerScope, whole: BrokerScope) =>
+      closes && holders.absent.length > 0 ? void missed.push(holders) : warnOfAbsent(session, whole, 'updateTopic');
+    const rows = await changeBrokers(session, { ...target, topic, report }, 'masters', async (address) => {
       const applied = { ...settings, readQueueNums: readQueueNums ?? (await topics.defaultReadQueues(settings, address)) };
       await topics.createOrUpdate({ ...applied, attributes }, { address });
       if (readQueueNums === undefined && applied.readQueueNums > Math.max(8, writeQueueNums))
         session.output.note(
-          `${topic} keeps its ${applied.readQueueNums} read queues on ${address}, because they may have unconsumed messages; use -r to override this`,
+          `${topic} keeps its ${applied.readQueueNums} read queues on ${address}, because they may contain messages or receive delayed ones; use -r to override this`,
         );
       return applied;
     });
     if (fixed !== undefined && !session.hasFailures) await orderConf.set(topic, fixed);
+    for (const scope of missed) reportAbsent(session, scope);
     return rows;
   },
 });

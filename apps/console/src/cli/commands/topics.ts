@@ -4,7 +4,7 @@ import { defineCommand, flag, optional } from '../definition/command.js';
 import type { Session } from '../definition/session.js';
 import { name } from '../definition/values.js';
 import { warnOfStopped } from './absent-brokers.js';
-import { clusterOption, findQueues, findRoute, findScope, topicOption } from './lookups.js';
+import { clusterOption, findQueues, findRoute, findListedScope, topicOption } from './lookups.js';
 import { dateOf, placeOf, sortedBy, sumOf } from './rows.js';
 
 /** Without the retry and dead-letter topics of groups. */
@@ -47,7 +47,7 @@ const topicRoute = defineCommand({
   options: { topic: topicOption, list: flag('l', 'print the route as a table with one row per broker') },
   async run({ topic, list }, session) {
     const { brokerDatas, queueDatas, orderTopicConf } = await findRoute(session, topic);
-    warnOfStopped(session, await findScope(session, {}, topic));
+    warnOfStopped(session, await findListedScope(session, {}, topic));
     if (!list) return { orderTopicConf, brokerDatas, queueDatas };
     return sortedBy(queueDatas, ({ brokerName }) => brokerName).map(({ brokerName, readQueueNums, writeQueueNums, perm }) => {
       const broker = brokerDatas.find((data) => data.brokerName === brokerName);

@@ -1,5 +1,5 @@
 import { acrossBrokers, type BrokerNode, isOperationFailed, sleep, SystemClock, topicKind } from 'rocketmq-core/client';
-import type { TopicKind, TopicRow } from '../../api/index.js';
+import type { TopicKind, TopicOnBroker, TopicRow } from '../../api/index.js';
 import { ApiError, complete, problemsOf } from '../api-error.js';
 import { rounded } from '../cluster/broker-monitor.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
@@ -73,6 +73,14 @@ async function awaitRegistration({ admin, connection }: ClusterView, topic: stri
   }
 }
 
+type QueueCounts = Pick<TopicOnBroker, 'readQueueNums' | 'writeQueueNums'>;
+
+/** Fills in an omitted number of read queues, so that every queue that is or was writable stays readable. */
+function withReadQueues<S extends { readQueueNums?: number | undefined; writeQueueNums: number }>(settings: S, current?: QueueCounts) {
+  const { writeQueueNums, readQueueNums = Math.max(writeQueueNums, current?.readQueueNums ?? 0, current?.writeQueueNums ?? 0) } = settings;
+  return { ...settings, readQueueNums };
+}
+
 export const topicHandlers = {
   'GET topics': async (_, view) => ({ topics: await allTopics(view), problems: [] }),
 
@@ -122,7 +130,7 @@ export const topicHandlers = {
     if ((await topics.route(topic)) !== undefined) throw new ApiError('already-exists', `topic ${topic} already exists`, 'topic');
     const masters = await requireMasters(view, brokerNames);
     const attributes = messageType && new Map([['+message.type', messageType]]);
-    for (const { address } of masters) await topics.createOrUpdate({ ...settings, attributes }, { address });
+    for (const { address } of masters) await topics.createOrUpdate({ ...withReadQueues(settings), attributes }, { address });
     await awaitRegistration(view, topic, masters.length);
   },
 
@@ -142,8 +150,9 @@ export const topicHandlers = {
       );
     for (const { address } of masters) {
       const config = configs.find((one) => one.address === address);
+      const settings = withReadQueues(changes, config);
       // `put` keeps the settings that the page does not show.
-      await (config ? topics.put({ ...config, ...changes }, address) : topics.createOrUpdate({ topic, ...changes }, { address }));
+      await (config ? topics.put({ ...config, ...settings }, address) : topics.createOrUpdate({ topic, ...settings }, { address }));
     }
     if (brokerNames === undefined) scope.assertComplete('save the settings again');
   },

@@ -25,9 +25,14 @@ export const PasswordField = (props: FieldProps & { autoComplete: 'current-passw
   </Form.Item>
 );
 
-export const IntegerField = ({ min = 1, max, ...props }: FieldProps & Pick<InputNumberProps, 'min' | 'max'>) => (
+export const IntegerField = ({
+  min = 1,
+  max,
+  placeholder,
+  ...props
+}: FieldProps & Pick<InputNumberProps, 'min' | 'max' | 'placeholder'>) => (
   <Form.Item {...itemOf(props)} normalize={omitEmpty}>
-    <InputNumber min={min} max={max} precision={0} controls={false} />
+    <InputNumber min={min} max={max} placeholder={placeholder} precision={0} controls={false} />
   </Form.Item>
 );
 

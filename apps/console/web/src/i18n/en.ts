@@ -159,6 +159,8 @@ export const en = {
       `The topic and all its messages (${messages}) will be deleted. Groups that consume it: ${groups}.`,
     moveKeys: 'Allow sharding keys to move while messages are waiting',
     keysMove: 'This change moves sharding keys to other queues. In an ordered topic, new messages can then overtake waiting ones.',
+    unreadQueues: (read: number, write: number) =>
+      `Consumers will read only ${read} of the ${write} queues that producers write to. Leave the read queues empty to make them all readable.`,
     shrinkLoss: (messages: string) => `Stored messages that consumers will no longer be able to read: ${messages}`,
     kinds: { normal: 'Normal', retry: 'Retry', 'dead-letter': 'Dead letter', system: 'System' },
     permissions: { readWrite: 'Read and write', read: 'Read only', write: 'Write only', none: 'No access' },

@@ -157,6 +157,7 @@ export const zh: typeof en = {
     loss: (messages, groups) => `该主题及其全部消息（${messages}）将丢失。受影响的消费者组：${groups}。`,
     moveKeys: '即使仍有消息未消费，也允许分片键迁移',
     keysMove: '此变更会把分片键映射到其他队列。在顺序主题中，新消息可能先于积压的消息被消费。',
+    unreadQueues: (read, write) => `生产者写入 ${write} 个队列，而消费者只会读取其中 ${read} 个。将读队列数留空即可读取全部队列。`,
     shrinkLoss: (messages) => `消费者将无法再读取 ${messages} 条已存储的消息`,
     kinds: { normal: '普通', retry: '重试', 'dead-letter': '死信', system: '系统' },
     permissions: { readWrite: '读写', read: '只读', write: '只写', none: '禁止读写' },

@@ -38,6 +38,8 @@ export interface AdminParts {
   readonly nameServers: Pick<NameServers, 'invoke' | 'addresses'> & {
     /** @internal */
     readonly invokeOthers?: NameServers['invokeOthers'];
+    /** @internal */
+    readonly silent?: NameServers['silent'];
   };
   readonly clock: Clock;
   readonly namespace?: Namespace | undefined;
@@ -104,6 +106,18 @@ export class AdminCall {
   /** Returns every response code. @throws OperationFailed */
   nameServer<C extends Command>(command: C, header: HeaderOf<C['request']>, limits: AdminCallLimits = {}): Promise<Answer<C>> {
     return this.parts.nameServers.invoke(command, header, withTimeout(limits));
+  }
+
+  /** Asks one particular name server, without waiting for it again if it has just been silent. @throws CallRefused, OperationFailed @internal */
+  nameServerAt<C extends Command>(
+    address: string,
+    command: C,
+    header: HeaderOf<C['request']>,
+    limits: AdminCallLimits,
+  ): Promise<Answer<C>> {
+    const send = (timeoutMs: number) => this.broker(address, command, header, { ...limits, timeoutMs });
+    const { timeoutMs } = withTimeout(limits);
+    return this.parts.nameServers.silent?.ask(address, timeoutMs, send) ?? send(timeoutMs);
   }
 
   /** @throws CallRefused for every code but 0, OperationFailed */
@@ -177,18 +191,19 @@ export class AdminCall {
     await (await this.targetScope(target, limits)).change(apply, finish);
   }
 
-  /** As `change`, but an absent broker counts only if it has the topic. @internal */
+  /** As `change`, but an absent broker counts only if it has the topic. @returns the brokers of the target @internal */
   async changeTopic(
     topic: string,
     target: AdminTarget,
     limits: AdminCallLimits,
     apply: (scope: BrokerScope) => Promise<void>,
-  ): Promise<void> {
+  ): Promise<BrokerScope> {
     const scope = await this.targetScope(target, limits);
     const brokerNames = namesOf([...scope.masters, ...scope.absent]);
     const holders = scope.absent.length === 0 ? scope : await this.scope({ topic, brokerNames }, limits);
     await apply(scope);
     holders.assertComplete(REPEAT);
+    return scope;
   }
 
   /** As `change`, but only warns of absent brokers, because applications create their topics and groups when they start. @internal */

@@ -5,6 +5,7 @@ import {
   type Command,
   decodeClusterInfo,
   decodeTopicRouteData,
+  MASTER_ID,
   ResponseCode,
 } from '../../protocol/index.js';
 import type { Answer } from '../../remoting/index.js';
@@ -27,12 +28,24 @@ export function brokerListOf({ code, body, ext }: Answer<Command>, topic: string
   return { sets, absent };
 }
 
-/** Adds the brokers of which only another name server knows. */
-export function completed({ sets, absent }: BrokerList, other: BrokerList): BrokerList {
-  const known = new Set([...sets, ...(absent ?? [])].map(({ brokerName }) => brokerName));
-  const isNew = ({ brokerName }: { readonly brokerName: string }) => !known.has(brokerName);
-  return {
-    sets: [...sets, ...other.sets.filter(isNew)],
-    absent: other.absent === undefined ? absent : [...(absent ?? []), ...other.absent.filter(isNew)],
-  };
+/** Ranks what a name server knows of a broker: nothing, a record, a registered slave, or a registered master. */
+function rankOf({ sets, absent = [] }: BrokerList, name: string): number {
+  const set = sets.find(({ brokerName }) => brokerName === name);
+  const isRecorded = absent.some(({ brokerName }) => brokerName === name);
+  if (set === undefined) return isRecorded ? 1 : 0;
+  // A route can show an acting master, which is a slave, under the id of the master.
+  return isRecorded || !set.brokerAddrs.has(MASTER_ID) ? 2 : 3;
+}
+
+/**
+ * Adds what only another name server knows. A registration outranks a record, because a name server that has just restarted lists every broker as
+ * absent until that broker registers again.
+ */
+export function completed(list: BrokerList, other: BrokerList): BrokerList {
+  const isFromOther = ({ brokerName }: { readonly brokerName: string }) => rankOf(other, brokerName) > rankOf(list, brokerName);
+  const merged = <T extends { readonly brokerName: string }>(own: readonly T[] = [], others: readonly T[] = []) => [
+    ...own.filter((broker) => !isFromOther(broker)),
+    ...others.filter(isFromOther),
+  ];
+  return { sets: merged(list.sets, other.sets), absent: (list.absent ?? other.absent) && merged(list.absent, other.absent) };
 }

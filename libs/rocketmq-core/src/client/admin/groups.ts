@@ -67,8 +67,9 @@ export class GroupAdmin {
   ) {}
 
   /**
-   * Creates or changes a group on every broker of the target. Settings that are not given have Java's defaults. @throws InvalidInput, CallRefused,
-   * OperationFailed
+   * Creates or changes a group on every broker of the target. Settings that are not given have Java's defaults. A change that sets
+   * `consumeEnable` to false fails if a broker is absent, because the group would go on consuming there.
+   * @throws InvalidInput, CallRefused, OperationFailed
    */
   async createOrUpdate(
     config: Partial<SubscriptionGroupConfig> & Pick<SubscriptionGroupConfig, 'groupName'>,
@@ -78,9 +79,9 @@ export class GroupAdmin {
     const problem = newGroupProblem(config.groupName);
     if (problem !== undefined) throw new InvalidInput('groupName', problem);
     const body = encodeSubscriptionGroupConfig({ ...SubscriptionGroupConfig.decode('{}'), ...config });
-    await this.call.create(`group ${config.groupName}`, target, limits, (address) =>
-      this.call.broker(address, UpdateAndCreateSubscriptiongroup, {}, { ...limits, body }),
-    );
+    const apply = (address: string) => this.call.broker(address, UpdateAndCreateSubscriptiongroup, {}, { ...limits, body });
+    if (config.consumeEnable === false) await this.call.change(target, limits, apply);
+    else await this.call.create(`group ${config.groupName}`, target, limits, apply);
   }
 
   /**

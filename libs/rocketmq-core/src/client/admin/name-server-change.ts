@@ -21,7 +21,7 @@ export class NameServerChange {
     for (const address of this.call.nameServerAddresses) {
       if (this.unreachable.has(address)) continue;
       try {
-        answers.push(await this.call.broker(address, command, header, this.limits));
+        answers.push(await this.call.nameServerAt(address, command, header, this.limits));
       } catch (error) {
         if (isCallRefused(error) && isNoPermission(error))
           throw new CallRefused(command.name, address, { code: error.responseCode, remark: `${error.remark} (${OWN_USERS})` });

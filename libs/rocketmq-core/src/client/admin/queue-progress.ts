@@ -1,17 +1,14 @@
 import {
-  decodeGroupList,
   decodeTopicStatsTable,
   GetMaxOffset,
   GetMinOffset,
   GetTopicStatsInfo,
   QueryConsumerOffset,
-  QueryTopicConsumeByWho,
   ResponseCode,
 } from '../../protocol/index.js';
 import { present, queueHeader } from '../instance/calls.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { mapConcurrently, unlessRefusedWith } from './cluster-result.js';
-import { backlogOf } from './queue-lags.js';
 
 /** The queues of a topic on one broker, from `firstQueueId` on. */
 interface Queues {
@@ -46,13 +43,4 @@ export async function committedProgress(call: AdminCall, group: string, queues: 
     const consumerOffset = Math.max(offset, minOffset);
     return { queue, offsets: { brokerOffset: maxOffset, consumerOffset, pullOffset: consumerOffset, lastTimestamp: 0 } };
   });
-}
-
-/** Whether the queues have messages that some group has not consumed, or that are still waiting for their first group. */
-export async function hasUnconsumed(call: AdminCall, queues: Queues, limits: AdminCallLimits): Promise<boolean> {
-  if ((await filledQueues(call, queues, limits)).length === 0) return false;
-  const { groupList } = decodeGroupList((await call.broker(queues.address, QueryTopicConsumeByWho, { topic: queues.topic }, limits)).body);
-  for (const group of groupList)
-    if ((await committedProgress(call, group, queues, limits)).some(({ offsets }) => backlogOf(offsets).lag > 0)) return true;
-  return groupList.length === 0;
 }

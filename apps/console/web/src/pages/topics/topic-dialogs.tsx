@@ -17,14 +17,18 @@ export const permissionOf = (perm: number): Permission => permissionsByBits[(per
 
 type TopicValues = Input<'POST topic'> & { permission: Permission };
 
-function QueueFields() {
+function QueueFields({ current }: { current?: TopicOnBroker }) {
   const { t } = useI18n();
+  const writeQueues = Form.useWatch<number | undefined>('writeQueueNums') ?? 1;
+  const readQueues = Form.useWatch<number | undefined>('readQueueNums') ?? Infinity;
+  const readByDefault = Math.max(writeQueues, current?.readQueueNums ?? 0, current?.writeQueueNums ?? 0);
   return (
     <>
       <div className="fields">
         <IntegerField name="writeQueueNums" label={t.topics.writeQueues} max={1024} required />
-        <IntegerField name="readQueueNums" label={t.topics.readQueues} max={1024} required />
+        <IntegerField name="readQueueNums" label={t.topics.readQueues} max={1024} placeholder={String(readByDefault)} />
       </div>
+      {readQueues < writeQueues && <Notice tone="warning" title={t.topics.unreadQueues(readQueues, writeQueues)} />}
       <ChoiceField name="permission" label={t.topics.permission} choices={t.topics.permissions} />
     </>
   );
@@ -52,7 +56,7 @@ export function CreateTopic() {
       label={t.topics.create}
       submitLabel={t.common.create}
       button={{ type: 'primary' }}
-      initialValues={{ readQueueNums: 8, writeQueueNums: 8, permission: 'readWrite', messageType: 'NORMAL' }}
+      initialValues={{ writeQueueNums: 8, permission: 'readWrite', messageType: 'NORMAL' }}
       run={create}
     >
       <TextField name="topic" label={t.terms.name} required />
@@ -94,13 +98,12 @@ export function EditTopic({ detail, broker }: { detail: TopicDetail; broker?: To
       title={`${t.common.editName(detail.topic)} · ${broker?.brokerName ?? t.topics.allBrokers}`}
       button={broker && rowButton}
       initialValues={{
-        readQueueNums: current.readQueueNums,
         writeQueueNums: current.writeQueueNums,
         permission: permissionOf(current.perm),
       }}
       run={save}
     >
-      <QueueFields />
+      <QueueFields current={current} />
       <MoveKeysField current={current} />
       <ShrinkWarning queues={detail.queues.filter((queue) => !broker || queue.brokerName === broker.brokerName)} />
     </ActionDialog>
