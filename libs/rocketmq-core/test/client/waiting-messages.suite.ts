@@ -78,6 +78,15 @@ export function describeWaitingMessages(clientOf: () => ClientInstance): void {
     expect(bodies).toEqual(['late']);
   });
 
+  it('a producer with an old route sends to the remaining queues of a topic that was shrunk by hand', async () => {
+    const topic = 'narrowed';
+    const { admin, producer, queue } = await prepare(topic, 16);
+    await producer.send({ topic, body: 'first' }, { queue });
+    await admin.topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 });
+    const results = await Promise.all(Array.from({ length: 16 }, () => producer.send({ topic, body: 'later' })));
+    expect(new Set(results.map((result) => result.queue.queueId))).toEqual(new Set([0]));
+  });
+
   it('an update that omits readQueueNums keeps every queue readable that is or was writable', async () => {
     const topic = 'wide';
     const { admin } = await prepare(topic, 16);

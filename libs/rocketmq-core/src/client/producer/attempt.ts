@@ -1,0 +1,64 @@
+import { OperationFailed } from '../../base/index.js';
+import { MAY_BE_STORED_REMARK, type MessageQueue, ResponseCode, WRONG_BROKER_REMARK } from '../../protocol/index.js';
+import { refusalOf } from '../errors.js';
+import type { SendAnswer } from '../instance/calls.js';
+import type { SendStatus } from '../message-types.js';
+import { statusByCode } from './confirmation.js';
+import type { Payload } from './outgoing.js';
+
+/** The broker's answer to a stored request. */
+export interface Stored {
+  readonly status: SendStatus;
+  readonly queue: MessageQueue;
+  readonly queueOffset: number;
+  /** The offset id. Of a batch: the ids of all messages, joined by commas. */
+  readonly msgId: string;
+  readonly transactionId: string | undefined;
+  readonly recallHandle?: string | undefined;
+  readonly regionId: string;
+}
+
+/** The result of one request of a send. */
+export type Attempt =
+  | { readonly kind: 'stored'; readonly stored: Stored }
+  | { readonly kind: 'refused'; readonly code: number; readonly remark: string | undefined }
+  /** `sent`: the request was written to the socket, so the broker may have stored the message. */
+  | { readonly kind: 'broken'; readonly error: OperationFailed; readonly sent: boolean };
+
+/** The answers of a slave, and of a master that has too few replicas or is giving up its role. */
+const failoverCodes: ReadonlySet<number> = new Set([ResponseCode.SYSTEM_BUSY, ResponseCode.SERVICE_NOT_AVAILABLE]);
+const DEFAULT_REGION = 'DefaultRegion';
+
+export function mayHaveStored(attempt: Attempt, { reply }: Payload): boolean {
+  if (attempt.kind !== 'refused') return attempt.kind === 'stored' || attempt.sent;
+  // A broker also answers SYSTEM_ERROR when it has written the message and a later step failed. For a reply this code means that the requester did
+  // not get it.
+  if (attempt.code === ResponseCode.SYSTEM_ERROR) return reply !== true && !isQueueGone(attempt);
+  // A master of this project that loses its role while the message waits for replicas.
+  return attempt.remark?.includes(MAY_BE_STORED_REMARK) === true;
+}
+
+export const hasWrongRoute = (attempt: Attempt): boolean =>
+  attempt.kind === 'refused' && attempt.remark?.startsWith(WRONG_BROKER_REMARK) === true;
+
+/** As Java: AbstractSendMessageProcessor.msgCheck. The code is INVALID_PARAMETER or, in older releases, SYSTEM_ERROR, and both have other causes too. */
+export const isQueueGone = (attempt: Attempt): boolean =>
+  attempt.kind === 'refused' && /queueId\[\d+\] is illegal/.test(attempt.remark ?? '');
+
+export function suggestsFailover(attempt: Attempt): boolean {
+  if (attempt.kind === 'refused') return failoverCodes.has(attempt.code);
+  return attempt.kind === 'broken' && attempt.error.retriable && attempt.error.reason !== 'overload';
+}
+
+export function attemptOf(queue: MessageQueue, answer: SendAnswer): Attempt {
+  const status = statusByCode.get(answer.code);
+  if (status === undefined) return { kind: 'refused', ...refusalOf(answer) };
+  const { msgId, queueId, queueOffset, transactionId, recallHandle, MSG_REGION } = answer.header;
+  if (msgId === undefined || queueId === undefined || queueOffset === undefined) {
+    return { kind: 'broken', error: new OperationFailed('refused', "the broker's response is incomplete"), sent: true };
+  }
+  const regionId = MSG_REGION === undefined || MSG_REGION === '' ? DEFAULT_REGION : MSG_REGION;
+  const { topic, brokerName } = queue;
+  const stored = { status, queue: { topic, brokerName, queueId }, queueOffset, msgId, transactionId, recallHandle, regionId };
+  return { kind: 'stored', stored };
+}
