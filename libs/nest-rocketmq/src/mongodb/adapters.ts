@@ -1,4 +1,5 @@
 import { InvalidInput } from 'rocketmq-core/client';
+import { unproxied } from '../proxies.js';
 import type { Client, Db } from './driver.js';
 
 export interface OpenedMongo {
@@ -51,8 +52,10 @@ export function mongodbAdapter(
 ): MongoAdapter {
   if (!hasMethod(client, 'db'))
     throw new InvalidInput('client', 'mongodbAdapter requires a MongoClient. For a Mongoose connection, use mongooseAdapter');
-  return {
-    dialect: 'mongodb',
-    open: () => client.connect().then(() => ({ client: client as unknown as Client, db: client.db(options.database) as Db })),
+  const open = async () => {
+    const own = unproxied(client);
+    await own.connect();
+    return { client: own as unknown as Client, db: own.db(options.database) as Db };
   };
+  return { dialect: 'mongodb', open };
 }

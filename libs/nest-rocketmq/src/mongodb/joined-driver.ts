@@ -1,5 +1,6 @@
 // Mongoose, its plugins and raw collections all end in the driver's public methods, so wrapping these makes every operation join.
 import { Readable } from 'node:stream';
+import { isProxy } from 'node:util/types';
 import { DatabaseScope } from '../async-storages.js';
 import type { OpenedMongo } from './adapters.js';
 import { DIRECT, TESTED_DRIVERS, type Document, type Session } from './driver.js';
@@ -17,6 +18,12 @@ const REFUSED = { initializeOrderedBulkOp: 0, initializeUnorderedBulkOp: 0, drop
 const CONCERNS = ['readConcern', 'writeConcern', 'w', 'j', 'journal', 'wtimeout', 'wtimeoutMS'];
 const STALE =
   'a document was saved or deleted in a transaction that rolled back, so Mongoose has forgotten its changes. Load or create the document inside the transaction';
+
+const PROXIED =
+  'The MongoClient is a proxy, and the driver refuses a session of one client in the operations of another, so operations cannot join a transaction. ' +
+  'Pass the client itself to mongodbAdapter. With @nestjs/observe, exclude it with the option skipInstrumentation';
+/** These methods give their receiver to the objects that they create, and the driver compares it with the client of a session. */
+const BOUND_METHODS = ['db', 'startSession', 'bulkWrite'];
 
 const cannotJoin = (name: string) => `${name} cannot join a transaction. Run it in database.outside()`;
 
@@ -206,9 +213,20 @@ function guardDocuments(wrap: Wrap, wrapStatic: Wrap): void {
 /** Returns the reason why the application's operations cannot join a transaction, if there is one. */
 export function joinObstacle({ client, currentClient }: OpenedMongo, collection: object): string | undefined {
   if (clientOf(collection) !== (client as object))
-    return `This MongoDB driver does not reveal the client of a collection, so operations cannot join a transaction, and only @Idempotent({ transaction: false }) is available. ${TESTED_DRIVERS}`;
+    return isProxy(client)
+      ? PROXIED
+      : `This MongoDB driver does not reveal the client of a collection, so operations cannot join a transaction, and only @Idempotent({ transaction: false }) is available. ${TESTED_DRIVERS}`;
   if ((currentClient?.() ?? client) === client) return undefined;
   return 'The Mongoose connection was opened again, so its operations can no longer join a transaction. Restart the application, and leave reconnecting to the driver';
+}
+
+/** Inside a request, @nestjs/observe calls the methods of a provided client with its proxy as the receiver. */
+function bindToClient(client: object): void {
+  const inherited = (name: string) => Reflect.get(Reflect.getPrototypeOf(client) as object, name) as (...args: unknown[]) => unknown;
+  for (const name of BOUND_METHODS) {
+    const value = (...args: unknown[]) => inherited(name).apply(client, args);
+    if (name in client && !Object.hasOwn(client, name)) Reflect.defineProperty(client, name, { value, configurable: true, writable: true });
+  }
 }
 
 /** Wraps each copy of the driver once. Outside a transaction, its methods behave as before. */
@@ -216,6 +234,7 @@ export function joinDriver({ client, db, model }: OpenedMongo): MongoScope {
   const prototypeOf = (instance: object) => Reflect.getPrototypeOf(instance) as object;
   const scope: MongoScope = (client as Target)[SCOPE] ?? new DatabaseScope();
   Reflect.defineProperty(client, SCOPE, { value: scope });
+  bindToClient(client);
   const once = (prototype: object, join: (wrap: Wrap) => void) => {
     if (!(WRAPPED in prototype) && Reflect.defineProperty(prototype, WRAPPED, { value: true })) join(wrapperOf(prototype));
   };

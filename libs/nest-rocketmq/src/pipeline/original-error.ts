@@ -10,6 +10,7 @@ import { isTestDouble } from '../listener/listener.metadata.js';
 import { warnAboutMissingModule } from '../listener/missing-module.js';
 import { whenStream } from './delivery-end.js';
 import { serialized } from './serial-calls.js';
+import { isSameObject } from '../proxies.js';
 
 // Nest replaces every error that is not an RpcException by "Internal server error" before a transport sees it. A retry policy needs the original, so a
 // listener gets an innermost interceptor, which sees errors of the handler and the pipes. Those of guards and of outer interceptors are
@@ -56,7 +57,7 @@ export class KeepErrorInterceptor implements NestInterceptor {
   onApplicationBootstrap(): void {
     if (!(this.modules instanceof ModulesContainer)) return;
     const [first] = [...this.modules.values()].flatMap(({ injectables }) => injectables.get(KeepErrorInterceptor) ?? []);
-    if (first?.instance === this) warnAboutMissingModule(this.modules);
+    if (isSameObject(first?.instance, this)) warnAboutMissingModule(this.modules);
   }
 
   intercept(execution: ExecutionContext, next: CallHandler): Observable<unknown> {

@@ -33,6 +33,7 @@ export function prismaPool(client: object, majorVersion: number): FindPool {
     return adapter;
   });
   const value = () => find();
-  Reflect.defineProperty(factory, FIND_POOL, { value });
+  // A proxy around the factory may return a wrapper of the function only if the property is configurable.
+  Reflect.defineProperty(factory, FIND_POOL, { value, configurable: true });
   return value;
 }

@@ -2,6 +2,7 @@ import { Logger } from '@nestjs/common';
 import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
 import { inSendScope } from '../../connection/send-scope.js';
 import { listenerWarnings } from '../../listener/listener-warnings.js';
+import { isOverridden } from '../../proxies.js';
 import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import { createRunner, logWeaknesses } from '../runner/create-runner.js';
@@ -137,7 +138,7 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
 
   /** @internal Undefined when a subclass overrides `run`, which a batch must not bypass: it may change the keys. */
   get claimBatch(): ClaimBatch | undefined {
-    return this.run === SqlIdempotencyStore.prototype.run ? this.keys.claimBatch.bind(this.keys) : undefined;
+    return isOverridden(this, SqlIdempotencyStore.prototype, 'run') ? undefined : this.keys.claimBatch.bind(this.keys);
   }
 
   /** @internal Like a batch, a lease must not bypass the `run` of a subclass. */
