@@ -37,24 +37,53 @@ export interface SendScope {
   refuse(text: string): void;
 }
 
+/** A transaction that the application has opened with its database library alone. It is called for each send. */
+export interface UnjoinedTransaction {
+  (): void;
+  isOpen(): boolean;
+}
+
 /** A database without an outbox can only report the sends that bypass its transactions. */
-type Entry = SendScope | (() => void);
+type Entry = SendScope | UnjoinedTransaction | (() => void);
 
 const scope = () => sharedStorage<readonly Entry[]>('send');
 
+const isUnjoined = (entry: Entry): entry is UnjoinedTransaction => 'isOpen' in entry;
+
+/** Transactions that have ended are dropped, because a loop would otherwise collect one in each round. */
+function withEntry(entry: Entry): readonly Entry[] {
+  const isKept = (other: Entry) => other !== entry && (!isUnjoined(other) || other.isOpen());
+  return [entry, ...(scope().getStore()?.filter(isKept) ?? [])];
+}
+
 export function inSendScope<T>(entry: Entry, work: () => T): T {
+  return scope().run(withEntry(entry), work);
+}
+
+/** Like `inSendScope`, but for the rest of the calling function. */
+export function enterSendScope(entry: UnjoinedTransaction): void {
+  scope().enterWith(withEntry(entry));
+}
+
+/** Runs work whose sends are meant to leave at once, even inside a transaction of the application's library. */
+export function outsideUnjoined<T>(work: () => T): T {
   const storage = scope();
-  const outer = storage.getStore()?.filter((other) => other !== entry) ?? [];
-  return storage.run([entry, ...outer], work);
+  const entries = storage.getStore();
+  if (entries?.some(isUnjoined) !== true) return work();
+  const others = entries.filter((entry) => !isUnjoined(entry));
+  return storage.run(others, work);
 }
 
 /** The innermost scope that a send of the calling code must join, if there is one. */
 export function scopeOfSend(): SendScope | undefined {
   const entries = scope().getStore();
   if (entries === undefined) return undefined;
+  let joined: SendScope | undefined;
   for (const entry of entries) {
+    // A send that joins an inner `database.transaction` still outlasts the rollback of an unjoined transaction around that.
+    if (joined !== undefined && !isUnjoined(entry)) continue;
     if (typeof entry === 'function') entry();
-    else if (entry.takesSends()) return entry;
+    else if (entry.takesSends()) joined = entry;
   }
-  return undefined;
+  return joined;
 }

@@ -9,6 +9,7 @@ import { JoinedSends } from '../outbox/joined-sends.js';
 import { WITH_ROWS, type OutboxMessage, type WithRows } from '../outbox/outbox-store.js';
 import type { RelayOptions } from '../outbox/relay-loop.js';
 import { RocketMQOutbox } from '../outbox/rocketmq-outbox.js';
+import { UnjoinedSends } from '../outbox/unjoined-sends.js';
 import type { OutboxState, StoreDatabase, SupervisedStore } from '../supervision/supervised-store.js';
 import type { OpenedMongo } from './adapters.js';
 import { DIRECT, type Session } from './driver.js';
@@ -19,6 +20,7 @@ import { MongoLog } from './mongo-log.js';
 import { assertInTransaction, MongoOutbox } from './mongo-outbox.js';
 import { MongoRunner, type RunnerOptions } from './mongo-runner.js';
 import { MongoServer } from './mongo-server.js';
+import { watchSessions } from './watched-sessions.js';
 
 interface MongoOptions extends RunnerOptions {
   readonly joinTransactions: boolean | undefined;
@@ -73,6 +75,9 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
     this.outbox.destinations = this.destinations;
     this.outbox.transactionOf = ownerOf;
     connection.stores.addRisks(['sends', 'recovery', 'conflicts', 'keyless']);
+    const isManaged = () => this.transactions.managed !== undefined;
+    const unjoined = new UnjoinedSends(connection, { joins: true, isManaged, isAdopted: () => false });
+    unjoined.watch(opened.client, (watch) => watchSessions(opened.client, watch));
   }
 
   readonly [WITH_ROWS]: WithRows = (work) => work(this.rows);

@@ -1,3 +1,4 @@
+import { isSameObject } from '../../proxies.js';
 import { splitStatement, type DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, Guard, GuardedConnection, GuardedTransaction, Participant } from '../base/interception.js';
 import { interceptMySqlPool, promiseConnection } from './mysql2.js';
@@ -6,6 +7,7 @@ import { interceptPglite, pgliteConnection, type PgliteQueries } from './pglite.
 import { hasMethods, override, poolOf } from './pools.js';
 import { watchedPool } from './watched-pools.js';
 import { isolationLevelIn, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 
 /** The part of a drizzle database that is used here. */
 export interface DrizzleDatabase<Tx, Sql> {
@@ -76,6 +78,14 @@ function interceptTransactions(db: DrizzleTransaction, find: FindTransaction): v
   });
 }
 
+function watchTransactions(db: DrizzleTransaction, watch: TransactionWatch): void {
+  const begin = db.transaction.bind(db);
+  override(db, 'transaction', (work, ...args) => {
+    const isReadOnly = (args[0] as { accessMode?: string } | undefined)?.accessMode === 'read only';
+    return begin(isReadOnly ? work : watch.around(work), ...args);
+  });
+}
+
 /** The methods that `withReplicas` passes to a replica. Its getter `query` does the same. */
 const REPLICA_READS = ['select', 'selectDistinct', 'selectDistinctOn', '$count', '$with', 'with'];
 
@@ -106,7 +116,8 @@ function guardOf<Tx>(driver: Driver, pool: object, given: object, query: Databas
       interceptTransactions(db as DrizzleTransaction, find);
       if (given !== db) interceptReplicaReads(given, db, find);
     },
-    isOrdinaryClient: (client) => Object.is(client, db) || Object.is(client, given),
+    watchTransactions: (watch) => watchTransactions(db as DrizzleTransaction, watch),
+    isOrdinaryClient: (client) => isSameObject(client, db) || isSameObject(client, given),
     queryOrdinary: (text) => query(db as Tx, text, []),
     optionsFor,
   };

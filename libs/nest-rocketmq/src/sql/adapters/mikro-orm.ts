@@ -2,6 +2,7 @@
 import { InvalidInput } from 'rocketmq-core/client';
 import { JoinRefusedError } from '../../errors.js';
 import { isolationLevelIn } from '../../unit-of-work/isolation-level.js';
+import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import { ADAPTED_POOL } from '../../unit-of-work/unjoined-clients.js';
 import { splitStatement, type DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, Guard } from '../base/interception.js';
@@ -71,6 +72,13 @@ function interceptDriver({ driver }: Orm, find: FindTransaction): void {
     });
 }
 
+/** Both `em.transactional` and `flush` open their transactions with this method. */
+function watchTransactions({ driver }: Orm, watch: TransactionWatch): void {
+  wrapMethod(driver.getConnection(), 'transactional', (begin, work: Method, options?: { readOnly?: boolean }) =>
+    begin(options?.readOnly === true ? work : watch.around(work), options),
+  );
+}
+
 /** For MikroORM 6 and 7 on `pg` or `mysql2`. The transaction is an opaque object, so write through your entity manager. */
 export async function mikroOrmAdapter(orm: { readonly em: object; readonly config: object }): Promise<DatabaseAdapter<object>> {
   const given = orm as unknown as Orm;
@@ -91,5 +99,11 @@ export async function mikroOrmAdapter(orm: { readonly em: object; readonly confi
   };
   const isOrdinaryClient = (client: object) => isManager(client) && client.getTransactionContext() === undefined;
   const schema = given.config.get('schema') as string | undefined;
-  return { ...base, schema, query, guard: { ...base.guard, intercept, isOrdinaryClient } };
+  const guard: Guard<object> = {
+    ...base.guard,
+    intercept,
+    isOrdinaryClient,
+    watchTransactions: (watch) => watchTransactions(given, watch),
+  };
+  return { ...base, schema, query, guard };
 }

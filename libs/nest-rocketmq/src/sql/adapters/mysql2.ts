@@ -2,9 +2,11 @@
 import { AsyncResource } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
+import { isSameObject, unproxied } from '../../proxies.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
 import { SESSION_RESET } from '../base/statement-classifier.js';
+import { watchMySqlTransactions } from './manual-transactions.js';
 import {
   beginStatements,
   called,
@@ -210,12 +212,13 @@ export function mysql2Adapter<
         const guarded = promiseConnection(inner, opened, root);
         return guarded && { ...guarded, client: guarded.client as Connection };
       },
-      isOrdinaryClient: (client) => Object.is(client, pool),
+      isOrdinaryClient: (client) => isSameObject(client, pool),
       queryOrdinary: async (text) => {
         const connection = await pool.getConnection();
         return sendOwn(connection, text).finally(() => connection.release());
       },
       intercept: (find) => interceptMySqlPool(inner, find),
+      watchTransactions: (watch) => watchMySqlTransactions(unproxied(pool), watch),
     },
   };
 }

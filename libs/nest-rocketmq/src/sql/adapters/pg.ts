@@ -1,7 +1,9 @@
 import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
+import { isSameObject, unproxied } from '../../proxies.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
+import { watchPgTransactions } from './manual-transactions.js';
 import { pipelineOf } from './pg-pipeline.js';
 import { beginStatements, hasMethods, ignore, isEmitter, overlay, override, poolOf, textOf, transact, watchConnection } from './pools.js';
 import { watchedPool } from './watched-pools.js';
@@ -139,8 +141,8 @@ export function pgConnection(client: PgDriverClient, pool: unknown): GuardedConn
 
 export function interceptPgPool(target: object, find: FindTransaction): void {
   if (!hasMethods(target, 'connect', 'query')) return;
-  // @nestjs/observe provides a proxy that wraps every function, including the pool's Promise constructor. Its `valueOf` returns the pool itself.
-  const pool = target.valueOf() as PgDriverPool;
+  // The proxy of @nestjs/observe wraps every function, including the pool's Promise constructor.
+  const pool = unproxied(target) as PgDriverPool;
   // Each call looks the method up again, because tracing libraries patch the prototype.
   const original = <Name extends keyof PgDriverPool>(name: Name) => {
     const own = Object.hasOwn(pool, name) ? pool[name] : undefined;
@@ -206,12 +208,13 @@ export function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): Databa
         const connection = pgConnection(client as unknown as PgDriverClient, pool);
         return { client: connection.view(root) as Client, connection };
       },
-      isOrdinaryClient: (client) => Object.is(client, pool),
+      isOrdinaryClient: (client) => isSameObject(client, pool),
       queryOrdinary: async (text) => {
         const client = await pool.connect();
         return client.query(text).finally(() => client.release());
       },
       intercept: (find) => interceptPgPool(pool, find),
+      watchTransactions: (watch) => watchPgTransactions(pool, watch),
     },
   };
 }

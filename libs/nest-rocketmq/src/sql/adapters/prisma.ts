@@ -9,6 +9,7 @@ import { hasMethods, override, withPlaceholders } from './pools.js';
 import { prismaPool } from './prisma-pool.js';
 import { engineSavepoints, runNested, type Engine } from './prisma-savepoint.js';
 import { isolationLevelIn, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import { numberOption } from '../../number-option.js';
 
 /** `itx` is an interactive transaction, and `batch` the array form of `$transaction`. */
@@ -155,6 +156,13 @@ function interceptTransactions(root: Client, open: OpenTransactions, find: FindT
   });
 }
 
+function watchTransactions(root: Client, watch: TransactionWatch): void {
+  const begin = root._transactionWithCallback;
+  override(root, '_transactionWithCallback', function (call) {
+    return begin.call(this, { ...call, callback: watch.around(call.callback) });
+  });
+}
+
 function interceptBatches(root: Client, find: FindTransaction): void {
   const begin = root._transactionWithArray;
   override(root, '_transactionWithArray', async function (call) {
@@ -235,6 +243,7 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
           protect: (opened, transaction) =>
             protect(root, dialect, opened as unknown as Client, transaction) as Promise<Protected<Tx> | undefined>,
           intercept,
+          watchTransactions: (watch) => watchTransactions(root, watch),
           isOrdinaryClient: (given) => hasMethods(given, '$connect'),
           // The original client has no extension that could send the query to a replica.
           queryOrdinary: (text) => root.$queryRawUnsafe(text),

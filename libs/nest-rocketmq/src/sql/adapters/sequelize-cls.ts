@@ -9,7 +9,7 @@ const CAN_COMMIT = Symbol.for('nest-rocketmq.can-commit');
 const LAST_NESTED = Symbol.for('nest-rocketmq.last-nested');
 
 export interface Transaction extends Methods<'afterCommit' | 'commit' | 'rollback' | 'cleanup' | 'forceCleanup'> {
-  readonly sequelize: object;
+  readonly sequelize: ClsSequelize;
   readonly connection: Connection;
   readonly parent?: Transaction;
   readonly finished?: string;
@@ -21,6 +21,7 @@ export interface Transaction extends Methods<'afterCommit' | 'commit' | 'rollbac
 }
 
 export interface ClsSequelize extends Methods<'transaction'> {
+  readonly connectionManager: object;
   [AROUND]?: Parameters<OwnTransactions<unknown>['wrapWith']>[0];
 }
 
@@ -30,10 +31,14 @@ export const rootOf = (transaction: Transaction): Transaction => (transaction.pa
 
 const isRolledBack = ({ finished, parent }: Transaction): boolean => finished === 'rollback' || (parent ? isRolledBack(parent) : false);
 
+/** An injected instance may be a proxy, but its connection manager is not. */
+export const isSameSequelize = (given: unknown, { connectionManager }: ClsSequelize): boolean =>
+  (Object(given) as Partial<ClsSequelize>).connectionManager === connectionManager;
+
 /** A read-only transaction cannot store a message, and has no writes for one to follow. */
-function currentOf(sequelize: object): Transaction | undefined {
+function currentOf(sequelize: ClsSequelize): Transaction | undefined {
   const found = namespaceOf(sequelize)?.get('transaction') as Transaction | null | undefined;
-  if (found?.sequelize !== sequelize || rootOf(found).options.readOnly === true) return undefined;
+  if (!found || !isSameSequelize(found.sequelize, sequelize) || rootOf(found).options.readOnly === true) return undefined;
   return found.finished === undefined && ownerOf(found.connection) === undefined ? found : undefined;
 }
 
@@ -70,6 +75,9 @@ async function inSavepoint<T>(nested: Transaction, work: (transaction: Transacti
   await probe(nested);
   return result;
 }
+
+/** Whether the sends of the calling code join the transaction that CLS holds. */
+export const takesSends = (sequelize: ClsSequelize): boolean => sequelize[AROUND] !== undefined && currentOf(sequelize) !== undefined;
 
 /** Runs the callback of a managed transaction. */
 export function withJoinedSends(sequelize: ClsSequelize, work: () => Promise<unknown>): Promise<unknown> {

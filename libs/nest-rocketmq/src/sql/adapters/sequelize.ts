@@ -1,11 +1,12 @@
 import { InvalidInput } from 'rocketmq-core/client';
 import { TransactionEndedError } from '../../errors.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import { type FindTransaction, type Guard } from '../base/interception.js';
 import { libraryPoolAdapter, ownerOf, type Connection } from './library-pool.js';
 import { hasMethods, wrapMethod, type Method, type Methods } from './pools.js';
-import { clsGuard, withJoinedSends, type ClsSequelize, type Transaction } from './sequelize-cls.js';
+import { clsGuard, isSameSequelize, rootOf, takesSends, withJoinedSends, type ClsSequelize, type Transaction } from './sequelize-cls.js';
 import { sequelizePoolState, type SequelizeManager } from './watched-library-pools.js';
 
 interface Sequelize extends ClsSequelize {
@@ -38,6 +39,16 @@ function interceptTransactions(sequelize: Sequelize, find: FindTransaction): voi
   });
 }
 
+function watchTransactions(sequelize: Sequelize, watch: TransactionWatch): void {
+  const watched = (work: (opened: Transaction) => unknown) => {
+    const unjoined = watch.around(work);
+    return (opened: Transaction) => (rootOf(opened).options.readOnly === true || takesSends(sequelize) ? work : unjoined)(opened);
+  };
+  wrapMethod(sequelize, 'transaction', (begin, ...args) =>
+    begin(...args.map((arg) => (typeof arg === 'function' ? watched(arg as Method) : arg))),
+  );
+}
+
 /** For Sequelize 6 with the dialect `postgres` or `mysql`. The transaction is a `Transaction`. */
 export function sequelizeAdapter<Tx>(sequelize: { getDialect(): string; transaction(): Promise<Tx> }): DatabaseAdapter<Tx> {
   const given = sequelize as unknown as Sequelize;
@@ -52,7 +63,7 @@ export function sequelizeAdapter<Tx>(sequelize: { getDialect(): string; transact
   const methods = ['getConnection', 'releaseConnection', 'destroyConnection'] as const;
   const { guard, ...base } = libraryPoolAdapter({ ...sequelizePoolState(holder), dialect, holder, methods });
   const on = (connection: Connection) => deferHooks(Object.assign(new given.Sequelize.Transaction(given), { connection }), false) as Tx;
-  const isOrdinaryClient = (client: unknown) => client === sequelize;
+  const isOrdinaryClient = (client: unknown) => isSameSequelize(client, given);
   const query = (client: Tx, text: string, values: unknown[]) => {
     const { connection, parent, finished = parent?.finished } = client as Transaction;
     if (finished !== undefined) return Promise.reject(new TransactionEndedError(`the Sequelize transaction has ended with a ${finished}`));
@@ -78,6 +89,7 @@ export function sequelizeAdapter<Tx>(sequelize: { getDialect(): string; transact
         guard.intercept(find);
         interceptTransactions(given, find);
       },
+      watchTransactions: (watch) => watchTransactions(given, watch),
     },
   };
 }

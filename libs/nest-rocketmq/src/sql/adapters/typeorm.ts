@@ -5,9 +5,10 @@ import type { DatabaseAdapter, DatabaseDialect } from '../base/database-adapter.
 import type { FindTransaction, Guard, GuardedTransaction, Protected } from '../base/interception.js';
 import { mysqlConnection, type MySqlDriverConnection } from './mysql2.js';
 import { pgConnection, surviveLostConnections, type PgDriverClient } from './pg.js';
-import { hasMethods, override, poolOf, type DriverPool } from './pools.js';
+import { hasMethods, observeCalls, override, poolOf, type DriverPool, type Method } from './pools.js';
 import { watchedPool } from './watched-pools.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import { watchResumption, type TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 
 /** The part of a TypeORM `DataSource` that is used here. */
 export interface TypeOrmDataSource<Manager extends TypeOrmManager> {
@@ -30,6 +31,7 @@ interface QueryRunner extends TypeOrmManager {
   isReleased: boolean;
   data: unknown;
   connect: () => Promise<unknown>;
+  startTransaction: Method;
   release: () => Promise<void>;
   stream: (...args: unknown[]) => Promise<unknown>;
 }
@@ -204,6 +206,31 @@ function intercept(source: Source, find: FindTransaction): void {
   });
 }
 
+/** A runner may be used for several transactions, one after the other. A second call of `startTransaction` within one sets a savepoint. */
+function watchRunner(runner: QueryRunner, watch: TransactionWatch): void {
+  const hasResumed = watchResumption();
+  let begun = 0;
+  observeCalls(runner, 'startTransaction', () => {
+    if (runner.isTransactionActive || !hasResumed()) return;
+    const ordinal = (begun += 1);
+    watch.enter(() => ordinal === begun && runner.isTransactionActive && !runner.isReleased);
+  });
+}
+
+/** The DataSource and both libraries for `@Transactional()` call the method of this manager. */
+function watchTransactions(source: Source, watch: TransactionWatch): void {
+  const { manager } = source;
+  const [begin, create] = [manager.transaction.bind(manager), source.createQueryRunner.bind(source)];
+  override(manager, 'transaction', (...args) =>
+    begin(...args.map((arg) => (typeof arg === 'function' ? watch.around(arg as Method) : arg))),
+  );
+  override(source, 'createQueryRunner', (mode) => {
+    const runner = create(mode);
+    if (watch.isActive) watchRunner(runner, watch);
+    return runner;
+  });
+}
+
 const optionsFor = (isolationLevel: IsolationLevel) => ({ isolationLevel });
 
 function guardOf<Manager>(source: Source): Guard<Manager> | undefined {
@@ -211,6 +238,7 @@ function guardOf<Manager>(source: Source): Guard<Manager> | undefined {
   return {
     protect: (manager, transaction) => protect(source, manager, transaction),
     intercept: (find) => intercept(source, find),
+    watchTransactions: (watch) => watchTransactions(source, watch),
     isOrdinaryClient: (manager) => (manager as { queryRunner?: QueryRunner }).queryRunner?.isTransactionActive !== true,
     queryOrdinary: (text) => queryAlone(source, text),
     optionsFor,

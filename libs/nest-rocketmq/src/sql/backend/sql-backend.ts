@@ -8,6 +8,7 @@ import { addRelay } from '../../outbox/connection-relay.js';
 import { Destinations, type EmbeddedCluster } from '../../outbox/destinations.js';
 import { JoinedSends } from '../../outbox/joined-sends.js';
 import { RocketMQOutbox } from '../../outbox/rocketmq-outbox.js';
+import { UnjoinedSends } from '../../outbox/unjoined-sends.js';
 import type { OutboxState, StoreDatabase, SupervisedStore } from '../../supervision/supervised-store.js';
 import { createRunner, logWeaknesses } from '../runner/create-runner.js';
 import { risksOfTransactions } from '../runner/risks-without-defaults.js';
@@ -51,6 +52,7 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
     this.keys = this.tables.keys;
     this.decisions = this.tables.log;
     this.outbox = this.createOutbox();
+    this.watchUnjoinedSends();
   }
 
   async onModuleInit(): Promise<void> {
@@ -94,6 +96,16 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
 
   backlog(): Promise<OutboxState> {
     return this.tables.outbox.backlog(this.destinations.scope);
+  }
+
+  private watchUnjoinedSends(): void {
+    const { adapter, scope, joins } = this.transactions.owner;
+    const isManaged = () => {
+      const { transaction, mayDeferBegin } = scope.getStore() ?? {};
+      return mayDeferBegin !== undefined || (transaction !== undefined && transaction.status !== 'committed');
+    };
+    const sends = new UnjoinedSends(this.connection, { joins, isManaged, isAdopted: () => scope.getStore()?.adoption !== undefined });
+    sends.watch(adapter.pool ?? adapter, (watch) => adapter.guard?.watchTransactions?.(watch));
   }
 
   private createOutbox(): RocketMQOutbox<unknown> {

@@ -1,4 +1,5 @@
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 
 // What the adapters of this package know about their libraries beyond `DatabaseAdapter`. With it, a ManagedTransaction sees every statement.
 
@@ -128,6 +129,8 @@ export interface Guard<Tx> {
   protect(opened: Tx, transaction: GuardedTransaction): Protected<Tx> | undefined | Promise<Protected<Tx> | undefined>;
   /** Makes the application's ordinary client ask `find` before each statement. It is called once for each pool. */
   intercept(find: FindTransaction): void;
+  /** Reports the transactions that the application opens with the library. It is called once for each pool, after `intercept`. */
+  watchTransactions?(watch: TransactionWatch): void;
   /** Whether the object is the application's ordinary client rather than a transaction. */
   isOrdinaryClient(client: Tx): boolean;
   /** Runs a query as the application's ordinary code does. */

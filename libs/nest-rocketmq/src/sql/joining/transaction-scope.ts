@@ -22,7 +22,7 @@ export interface Frame<Transaction = unknown> {
   readonly placeholder?: { readonly state: object; readonly record: () => Promise<undefined> };
   /** Set for the inserts at the commit. The subscribers that a library calls for them are awaited, although the work has returned. */
   readonly isAwaited?: boolean;
-  /** Set while a library opens a transaction whose BEGIN may wait for the first statement. */
+  /** Defined while a library opens a transaction for the module, and true if its BEGIN may wait for the first statement. */
   readonly mayDeferBegin?: boolean;
   /** Set while `database.transaction` is inside the transaction of a `@Transactional()` method. It waits for these sends. */
   adoptedSends?: PromiseLike<unknown>[] | undefined;

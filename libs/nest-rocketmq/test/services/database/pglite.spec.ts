@@ -1,18 +1,24 @@
 // These tests do not depend on a dialect, so they run on the embedded database. `test/database.spec.ts` runs the adapter contract on it.
 import 'reflect-metadata';
 import { PGlite, type Transaction } from '@electric-sql/pglite';
-import { Injectable } from '@nestjs/common';
+import { ConsoleLogger, Injectable, Logger } from '@nestjs/common';
+import { Test } from '@nestjs/testing';
+import { jest } from '@jest/globals';
 import * as api from '@opentelemetry/api';
+import type { PgliteDatabase } from 'drizzle-orm/pglite';
 import * as prometheus from 'prom-client';
 import {
   ListenerConflictError,
   RocketMQDatabase,
+  RocketMQDatabaseModule,
+  RocketMQTemplate,
   TransactionListener,
   type DatabaseAdapter,
   type LoggedTransactionListener,
   type TransactionMessage,
 } from '../../../src/index.js';
 import { RocketMQMetricsModule } from '../../../src/metrics/index.js';
+import { RocketMQTestingModule } from '../../../testing/index.js';
 import { Telemetry } from '../../telemetry.js';
 import { nothing, pgliteLibrary } from './pglite.js';
 import type { ServiceOptions } from './service.js';
@@ -44,6 +50,26 @@ describe('RocketMQDatabaseModule on PGlite', () => {
     for (const value of [3, 4]) await world.testing.waitFor(world.topic, ({ payload }) => payload === value);
     expect((await world.published()).sort()).toEqual([3, 4]);
     expect(await service.effects()).toEqual([3, 4]);
+  });
+
+  it("shows a send that does not join as an error, because the logger of Nest's testing module hides warnings", async () => {
+    const { adapter, client } = world.library;
+    const imports = [
+      RocketMQTestingModule.forRoot({ testing: world.testing, options: { defaults: '0.6', producer: { group: 'shop' } } }),
+      RocketMQDatabaseModule.forRoot({ adapter }),
+    ];
+    const app = await (await Test.createTestingModule({ imports }).compile()).init();
+    const printed = jest.spyOn(ConsoleLogger.prototype, 'error').mockImplementation(() => undefined);
+    try {
+      await (client as PgliteDatabase).transaction(() => app.get(RocketMQTemplate).send(world.topic, 1));
+      expect(printed.mock.calls).toEqual([
+        [expect.stringMatching(/^the send at .*pglite.spec.ts:\d+/), undefined, 'RocketMQDatabaseModule'],
+      ]);
+    } finally {
+      printed.mockRestore();
+      Logger.overrideLogger(false);
+      await app.close();
+    }
   });
 
   it('sends in a transaction on the adapter of the manual', async () => {

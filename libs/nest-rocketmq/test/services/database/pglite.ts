@@ -7,9 +7,11 @@ import type { Library } from './libraries.js';
 export const nothing = () => Promise.resolve();
 
 export function pgliteLibrary(client: PGlite): Library {
-  const adapter: Library['adapter'] = drizzleAdapter(drizzle(client), sql);
+  const db = drizzle(client);
+  const adapter: Library['adapter'] = drizzleAdapter(db, sql);
   return {
     adapter,
+    client: db,
     write: (tx, text) => adapter.query(tx, text, []),
     read: nothing,
     ordinary: { run: nothing, runIn: () => nothing, session: nothing, inserts: [], transactions: [], serializable: nothing },

@@ -4,6 +4,7 @@ import { clientOptions } from './client-options.suite.js';
 import { MongoWorld } from './mongo-world.js';
 import { mongooseCode } from './mongoose.suite.js';
 import { mongoOutbox } from './outbox.suite.js';
+import { ownSessions } from './own-sessions.suite.js';
 import { mongoTransactions } from './transactions.suite.js';
 
 describe('the MongoDB backend', () => {
@@ -13,5 +14,6 @@ describe('the MongoDB backend', () => {
   describe('with Mongoose 9', () => mongooseCode(world, () => Promise.resolve(mongoose)));
   describe('with data of the application', () => mongoTransactions(world));
   describe('with messages in its outbox', () => mongoOutbox(world));
+  describe('with sessions of the application', () => ownSessions(world));
   describe('with options on its client', () => clientOptions(world));
 });

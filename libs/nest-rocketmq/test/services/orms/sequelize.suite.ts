@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { eventually } from 'rocketmq-core/testing';
 import { lastValueFrom } from 'rxjs';
 import { rawCodec, RocketMQClient, RocketMQConnection, sequelizeAdapter, TransactionEndedError } from '../../../src/index.js';
+import { instrumented } from '../../instrumented.js';
 import { refusal } from '../atomicity/joining.suite.js';
 import { sequelize, type Sequelize } from '../database/orms.js';
 import { numbers } from '../database/service.js';
@@ -111,6 +112,27 @@ export function sequelizeDetails(world: World, url: () => string): void {
     expect(await withCls(request)).toBe(end === 'rollback' ? refusal : undefined);
     await service.outboxSent();
     expect([await world.count('writes'), await world.published(), hooks]).toEqual([kept.length, kept, kept]);
+  });
+
+  it('lets sends follow a transaction of useCLS, without a warning, when @nestjs/observe has put Sequelize behind a proxy', async () => {
+    const { proxyOf, inRequest } = instrumented();
+    const library = await sequelize(world.dialect, url());
+    const observed = proxyOf(library.client);
+    const service = await world.start(RECOMMENDED, { ...library, adapter: sequelizeAdapter(observed) });
+    const send = (payload: number) => service.template.send(world.topic, payload);
+    // `withCls` enables CLS for every instance.
+    await withCls(() =>
+      service.database.outside(async () => {
+        const failing = () => observed.transaction({}, () => send(1).then(() => Promise.reject(refusal)));
+        await failing().catch(String);
+        await inRequest(failing).catch(String);
+        await inRequest(() => observed.transaction({}, () => send(2)));
+      }),
+    );
+    await service.outboxSent();
+    await service.app.close();
+    await library.close();
+    expect([await world.published(), service.warnings]).toEqual([[2], []]);
   });
 
   it.each([{}, RECOMMENDED.rocketmq])(

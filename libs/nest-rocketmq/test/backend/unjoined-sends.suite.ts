@@ -1,0 +1,77 @@
+// A send inside a transaction that the application opens with its database library alone. Every real backend has to pass these tests.
+import type { RocketMQDatabase, RocketMQTemplate } from '../../src/index.js';
+import { signal } from '../listening.js';
+
+/** One way to open a transaction with the library. */
+export interface OwnTransaction {
+  readonly begin: (work: () => Promise<void>) => Promise<unknown>;
+  readonly isManual: boolean;
+}
+
+export interface OwnTransactionStage {
+  readonly database: RocketMQDatabase<unknown>;
+  readonly template: RocketMQTemplate;
+  readonly warnings: string[];
+  readonly topic: string;
+  readonly ways: readonly OwnTransaction[];
+  /** Waits for the relay, and returns the payloads of the topic. */
+  readonly published: () => Promise<number[]>;
+}
+
+const declined = new Error('declined');
+const decline = () => Promise.reject(declined);
+
+export function unjoinedSends(start: (rocketmq: { readonly defaults?: '0.6' }) => Promise<OwnTransactionStage>): void {
+  const recommended = { defaults: '0.6' } as const;
+
+  describe('a send in a transaction of the library alone', () => {
+    /** Rolls back twice in a new application, which has not reported the place yet. @returns the number of ways */
+    async function expectWarning(rocketmq: Parameters<typeof start>[0], at: number): Promise<number> {
+      const { template, warnings, topic, ways, published } = await start(rocketmq);
+      const { begin, isManual } = ways[at]!;
+      const before = await published();
+      for (let round = 0; round < 2; round += 1) await expect(begin(() => template.send(topic, 1).then(decline))).rejects.toBe(declined);
+      const remedy = rocketmq === recommended && !isManual ? 'wrap the whole transaction in database.transaction' : 'await outbox.add';
+      expect(warnings).toEqual([expect.stringMatching(`the send at [^,]*unjoined-sends.suite.ts:\\d+.* ${remedy}\\(`)]);
+      expect(await published()).toEqual([...before, 1, 1]);
+      return ways.length;
+    }
+
+    it('leaves at once, and logs one warning with its place and a remedy', async () => {
+      const count = await expectWarning({}, 0);
+      for (let at = 0; at < count; at += 1) await expectWarning(recommended, at);
+    });
+
+    it('follows the transaction, without a warning, once database.transaction is wrapped around it', async () => {
+      const { database, template, warnings, topic, ways, published } = await start(recommended);
+      for (const { begin } of ways) {
+        await expect(database.transaction(() => begin(() => template.send(topic, 1).then(decline)))).rejects.toBe(declined);
+        await database.transaction(() => begin(async () => void (await template.send(topic, 2))));
+      }
+      expect([await published(), warnings]).toEqual([ways.map(() => 2), []]);
+    });
+
+    it('logs no warning in database.outside, after the end, or in code that runs beside the transaction', async () => {
+      const { database, template, warnings, topic, ways, published } = await start(recommended);
+      const send = () => template.send(topic, 1);
+      for (const { begin } of ways) {
+        const [opened, sent, ended] = [signal(), signal(), signal()];
+        let late: Promise<unknown> | undefined;
+        const transaction = begin(async () => {
+          late = ended.fired.then(send);
+          await database.outside(send);
+          opened.fire();
+          await sent.fired;
+        });
+        await opened.fired;
+        await send();
+        sent.fire();
+        await transaction;
+        await send();
+        // The next transaction may get the same connection.
+        await begin(async () => void (await (ended.fire(), late)));
+      }
+      expect([(await published()).length, warnings]).toEqual([ways.length * 4, []]);
+    });
+  });
+}

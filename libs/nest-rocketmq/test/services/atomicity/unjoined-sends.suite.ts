@@ -1,0 +1,31 @@
+import { unjoinedSends } from '../../backend/unjoined-sends.suite.js';
+import type { World } from '../database/world.js';
+import { refusal } from './joining.suite.js';
+
+/** @param seesManual whether the adapter sees the transactions that have no callback */
+export function unjoinedSqlSends(world: World, { seesManual = true } = {}): void {
+  const options = { isolationLevel: 'READ COMMITTED' } as const;
+
+  unjoinedSends(async (rocketmq) => {
+    const service = await world.start({ ...options, rocketmq });
+    const { transactions, transactional = [], isByHand } = world.library.ordinary;
+    const ways = [transactions, transactional].flat().map((begin) => ({ begin, isManual: isByHand?.(begin) === true }));
+    const { database, template, warnings } = service;
+    const published = () => service.outboxSent().then(() => world.published());
+    return { database, template, warnings, topic: world.topic, published, ways: ways.filter(({ isManual }) => seesManual || !isManual) };
+  });
+
+  it('warns about a database.transaction inside a transaction of the library alone, unless it joins that transaction', async () => {
+    const service = await world.start({ ...options, rocketmq: { defaults: '0.6' } });
+    const { transactions, transactional } = world.library.ordinary;
+    const work = async () => {
+      await service.database.transaction(() => service.template.send(world.topic, 1));
+      throw refusal;
+    };
+    await expect((transactional ?? transactions[0]!)(work)).rejects.toBe(refusal);
+    await service.outboxSent();
+    expect([await world.published(), service.warnings]).toEqual(
+      transactional === undefined ? [[1], [expect.stringContaining('does not join the transaction')]] : [[], []],
+    );
+  });
+}
