@@ -34,6 +34,7 @@ import { connectionLimits } from './flow-control/broker-lanes.js';
 import { type GatewayHost, gatewayHostOf } from './gateway-host.js';
 import { Parts } from './parts.js';
 import { holdLoop } from './pulling/hold-loop.js';
+import { loadStoreId } from './registration/store-id.js';
 import { requestPartsOf } from './request-parts.js';
 import { checkAddressee } from './requests/addressee.js';
 import { proxyRoutes } from './requests/proxy-port.js';
@@ -304,8 +305,10 @@ export class Broker {
   }
 
   private async takeOverPositions(): Promise<void> {
-    const { config, positions, tables, runtime, displacement } = this.parts;
+    const { config, positions, tables, runtime, displacement, assignment, root } = this.parts;
     if (isMaster(config)) displacement.load();
+    // The members of a set with failover share one log, and cannot be renamed.
+    if (isMaster(config) && assignment === undefined) this.parts.storeId = await loadStoreId(root, runtime);
     // The saver logs a failure. A broker with a full disk must still start, so that its messages can be consumed.
     if (isMaster(config) && positions.takeOver(runtime.clock.now())) await tables.offsetSaver.save().catch(() => undefined);
   }

@@ -21,21 +21,34 @@ export class BrokerRecords {
   ) {}
 
   /** The record that a broker with a master should have now. A removed broker runs for a while, and counts again only if it is reopened. */
-  textOf(brokerName: string, writableTopics: readonly string[]): string {
+  textOf(brokerName: string, storeId: string, writableTopics: readonly string[]): string {
     const { routes, kv } = this;
     const broker = { brokerName, cluster: routes.clusterOf(brokerName) ?? '', address: routes.addressOf(brokerName, MASTER_ID) ?? '' };
     const wasRemoved = kv.get(BROKER_RECORDS_NAMESPACE, brokerName) === NO_QUEUES;
     if (wasRemoved && writableTopics.every((topic) => topicKind(topic, [broker]) !== 'normal')) return NO_QUEUES;
-    return BrokerRecord.encode({ ...broker, topics: routes.topicsOfBroker(brokerName).sort() }).toString();
+    return BrokerRecord.encode({ ...broker, storeId, topics: routes.topicsOfBroker(brokerName).sort() }).toString();
+  }
+
+  /**
+   * The stopped brokers whose store has just appeared under this name. Later it proves nothing, because a copy of a store has the same id, and
+   * its original may merely be restarting.
+   */
+  formerNames(brokerName: string, storeId: string): string[] {
+    const recorded = this.recordOf(brokerName, this.kv.get(BROKER_RECORDS_NAMESPACE, brokerName) ?? NO_QUEUES);
+    if (storeId === '' || recorded?.storeId === storeId) return [];
+    return this.absent().flatMap((record) => (record.storeId === storeId ? record.brokerName : []));
   }
 
   /** The ext field that lists the brokers without a master. @param topic leaves out the brokers that do not have it */
   absentField(topic?: string): [string, string] {
-    const brokers = [...(this.kv.all(BROKER_RECORDS_NAMESPACE) ?? [])]
-      .filter(([brokerName, text]) => text !== NO_QUEUES && this.routes.addressOf(brokerName, MASTER_ID) === undefined)
-      .flatMap(([brokerName, text]) => this.recordOf(brokerName, text) ?? [])
-      .filter(({ topics }) => topic === undefined || topics.includes(topic));
+    const brokers = this.absent().filter(({ topics }) => topic === undefined || topics.includes(topic));
     return [ABSENT_BROKERS, AbsentBrokers.encode({ brokers }).toString()];
+  }
+
+  private absent(): BrokerRecord[] {
+    return [...(this.kv.all(BROKER_RECORDS_NAMESPACE) ?? [])]
+      .filter(([brokerName, text]) => text !== NO_QUEUES && this.routes.addressOf(brokerName, MASTER_ID) === undefined)
+      .flatMap(([brokerName, text]) => this.recordOf(brokerName, text) ?? []);
   }
 
   private recordOf(brokerName: string, text: string): BrokerRecord | undefined {

@@ -32,6 +32,8 @@ export interface Registration extends BrokerKey {
   readonly mappings: ReadonlyMap<string, TopicQueueMappingInfo>;
   readonly filterServers: readonly string[];
   readonly peerId: number;
+  /** From the claim of a master. */
+  readonly storeId?: string;
 }
 
 export type RegistrationOutcome =
@@ -83,7 +85,7 @@ export class BrokerRegistry {
     const { haServerAddr, filterServers, peerId, heartbeatTimeoutMs = HEARTBEAT_TIMEOUT_MS } = registration;
     const row = { cluster, address, brokerName, brokerId, haServerAddr, dataVersion, filterServers, peerId, heartbeatTimeoutMs };
     live.put(row, clock.monotonic());
-    this.options.records?.changed(brokerName);
+    this.options.records?.changed(brokerName, registration.storeId);
     if (first) logger.log('info', 'broker registered', { cluster, brokerName, brokerId, address, topics: topics.size });
     const isSmaller = Number.isFinite(smallestBefore) && brokerId < smallestBefore;
     if (isSmaller) this.tell({ brokerName, addresses: routes.addressesOf(brokerName), haServerAddr });

@@ -14,12 +14,10 @@ interface Master extends BrokerKey, MasterClaim {
   readonly epoch: number;
   /** False for Apache's brokers and those before 0.9.0, whose `bootTimestamp` is the time of their first registration. */
   readonly hasClaim: boolean;
-  /** The last other address that has had the name. */
-  readonly formerAddress?: string | undefined;
 }
 
 export type Admission =
-  | (RegistrationOutcome & { readonly claim?: MasterClaim; readonly isRegained?: boolean })
+  | (RegistrationOutcome & { readonly claim?: MasterClaim; readonly hadOtherStore?: boolean })
   | { readonly kind: 'duplicate'; readonly reason: string };
 
 export interface MasterArbiterOptions {
@@ -78,7 +76,7 @@ export class MasterArbiter {
   }
 
   private masterOf({ cluster, address, brokerName, dataVersion }: Registration, peer: Peer, claim: MasterClaim | undefined): Master {
-    const assumed = { bootTimestamp: this.options.clock.now(), hasEpochs: false, term: FIRST_TERM };
+    const assumed = { bootTimestamp: this.options.clock.now(), hasEpochs: false, storeId: '', term: FIRST_TERM };
     return { ...(claim ?? assumed), hasClaim: claim !== undefined, cluster, address, brokerName, peer, epoch: dataVersion.stateVersion };
   }
 
@@ -121,15 +119,16 @@ export class MasterArbiter {
   }
 
   private admit(registration: Registration, applicant: Master): Admission {
-    const outcome = this.options.registry.register(registration);
+    const outcome = this.options.registry.register({ ...registration, storeId: applicant.storeId });
     if (outcome.kind !== 'registered') return outcome;
     const last = this.masters.get(applicant.brokerName) ?? applicant;
     const master = isSameProcess(last, applicant)
       ? { ...applicant, term: Math.max(applicant.term, last.term, FIRST_TERM), bootTimestamp: last.bootTimestamp }
       : { ...applicant, term: Math.max(applicant.term, last.term + 1) };
-    const formerAddress = last.address === master.address ? last.formerAddress : last.address;
-    this.masters.set(master.brokerName, { ...master, formerAddress });
-    return { ...outcome, ...(master.hasClaim && { claim: master, isRegained: last.formerAddress === master.address }) };
+    // A master without an id is taken to have the last store, as it has after an upgrade, a rollback or a failover.
+    const storeId = master.storeId || last.storeId;
+    this.masters.set(master.brokerName, { ...master, storeId });
+    return { ...outcome, ...(master.hasClaim && { claim: master, hadOtherStore: last.storeId !== '' && last.storeId !== storeId }) };
   }
 
   private refuse({ cluster, address, brokerName, peer }: Master, holder: Master): Admission {

@@ -6,6 +6,7 @@ import type { OffsetTable, QueuePosition } from '../offsets/offset-table.js';
 import { positionInQueue } from '../offsets/position-in-queue.js';
 import { positionKey as keyOf } from '../offsets/queue-position.js';
 import { takeOverOffsets } from '../offsets/take-over.js';
+import type { Displacement } from '../registration/displacement.js';
 import { staleReason } from './stale-offset.js';
 
 export interface GroupPositionsOptions {
@@ -14,8 +15,7 @@ export interface GroupPositionsOptions {
   readonly consumers: Pick<ConsumerTable, 'find'>;
   /** Whether consumers are taken to have read from a slave what this broker has not sent them. */
   readonly hasSlaveReaders: () => boolean;
-  /** Whether another master has used this broker's name. */
-  readonly displacement?: { readonly hasOccurred: boolean };
+  readonly displacement?: Pick<Displacement, 'hasOccurred' | 'isRecent' | 'resumed'>;
   readonly logger: Logger;
 }
 
@@ -74,6 +74,7 @@ export class GroupPositions {
     this.takeBackCommit(peer, position);
     if (this.isStale(peer, position, queueOffset)) return this.resumeOffset(position);
     if (this.hasPredecessor(position)) this.readerOf(peer, position).hasAcceptedPull = true;
+    if (this.isDisplaced(position)) this.options.displacement?.resumed.add(this.clientKey(peer, position));
     if (this.hasMissedDeletion(peer, position)) this.readerOf(peer, position).hasMissedDeletion = false;
     if (this.inheritedEnds.size > 0) this.inheritedEnds.delete(keyOf(position));
     return undefined;
@@ -144,15 +145,30 @@ export class GroupPositions {
   /** Whether the connection may bring an offset from before a deletion of the topic, which it has not seen. */
   private isUnchecked(peer: Peer, position: QueuePosition): boolean {
     if (!this.hasPredecessor(position) || this.findReader(peer, position)?.hasAcceptedPull === true) return false;
+    if (!this.isRecreated(position) && this.options.displacement?.resumed.has(this.clientKey(peer, position)) === true) return false;
     const committed = this.options.offsets.query(position);
     if (committed < 0) return !this.starting.has(keyOf(position));
     // A consumer that its master sends to a slave is always ahead of the offset there.
     return this.isMaster || committed === 0;
   }
 
-  /** The topics of another master with this name have the same effect as deleted ones. */
-  private hasPredecessor({ topic }: QueuePosition): boolean {
-    return this.options.displacement?.hasOccurred === true || this.options.store.deletedBefore(topic) !== undefined;
+  /** The topics of another store with this name have the same effect as deleted ones. */
+  private hasPredecessor(position: QueuePosition): boolean {
+    return this.isDisplaced(position) || this.isRecreated(position);
+  }
+
+  private isRecreated({ topic }: QueuePosition): boolean {
+    return this.options.store.deletedBefore(topic) !== undefined;
+  }
+
+  /** The check ends after some minutes, except in a queue from which the group has not pulled since this master started. */
+  private isDisplaced(position: QueuePosition): boolean {
+    const { displacement } = this.options;
+    return displacement?.hasOccurred === true && (displacement.isRecent || this.inheritedEnds.has(keyOf(position)));
+  }
+
+  private clientKey(peer: Peer, position: QueuePosition): string {
+    return `${this.options.consumers.find(position.group)?.members.get(peer.id)?.clientId ?? peer.id} ${keyOf(position)}`;
   }
 
   private inheritedEndOf(position: QueuePosition): number {

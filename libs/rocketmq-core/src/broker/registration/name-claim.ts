@@ -26,10 +26,15 @@ const OTHERS_WAIT_MS = 500;
 /** Apache's name server drops a silent broker after 120 seconds, and looks for such brokers at least every 10 seconds. */
 const EXPIRY_MS = 135_000;
 
+const awaitedNameRemark = (remark: string): string =>
+  `${remark.split(': ')[0]}: this promoted slave takes over when that master stops, but it no longer copies that master's messages`;
+
 /** What a name server knows about the name. */
 interface Listing {
   readonly nameServer: string;
   readonly hasMaster: boolean;
+  /** The reason for a refusal, if a master with the name responds at the listed address. */
+  readonly rival?: string;
   /** The reason for a refusal, if a broker responds at the master's address but does not tell its name. */
   readonly doubt?: string;
 }
@@ -39,9 +44,13 @@ export interface NameClaimOptions {
   readonly addresses: () => readonly string[];
   readonly identity: () => BrokerIdentity;
   readonly bootTimestamp: number;
-  readonly hasEpochs: () => boolean;
+  readonly store: () => Pick<MasterClaim, 'hasEpochs' | 'storeId'>;
   /** An elected master replaces its predecessor even while that one is alive. */
   readonly isElected: boolean;
+  /** Whether this master with a fixed role was a slave until its start. */
+  readonly isPromoted: () => boolean;
+  /** Called when a promoted slave gets the name after a refusal. */
+  readonly onTakeover: () => void;
   readonly displacement: Displacement;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -49,7 +58,7 @@ export interface NameClaimOptions {
 
 /**
  * A master's claim to its name, which all its links share. One refusal ends the claim at every name server until the broker is restarted: a
- * duplicate that kept trying would take over while the original restarts.
+ * duplicate that kept trying would take over while the original restarts. Only a promoted slave keeps trying, because it is meant to take over.
  */
 export class NameClaim {
   private term = 0;
@@ -64,6 +73,15 @@ export class NameClaim {
     return this.reason;
   }
 
+  /** Whether this promoted slave has been refused, and keeps trying. */
+  get isWaiting(): boolean {
+    return this.reason !== undefined && !this.wasAccepted && this.options.isPromoted();
+  }
+
+  get hasEnded(): boolean {
+    return this.reason !== undefined && !this.isWaiting;
+  }
+
   private get wasAccepted(): boolean {
     return this.term >= FIRST_TERM;
   }
@@ -71,8 +89,8 @@ export class NameClaim {
   /** The ext field of a registration. @throws OperationFailed `refused` once the claim has ended */
   field(): [string, string] {
     this.assertHeld();
-    const { bootTimestamp, hasEpochs } = this.options;
-    return [MASTER_CLAIM, MasterClaim.encode({ bootTimestamp, hasEpochs: hasEpochs(), term: this.term }).toString()];
+    const { bootTimestamp, store } = this.options;
+    return [MASTER_CLAIM, MasterClaim.encode({ bootTimestamp, ...store(), term: this.term }).toString()];
   }
 
   /**
@@ -87,10 +105,14 @@ export class NameClaim {
     const others = addresses().flatMap((other) => (other === nameServer ? [] : check(other)));
     await Promise.all([check(nameServer), waitAtMost(clock, OTHERS_WAIT_MS, Promise.allSettled(others))]);
     this.assertHeld();
+    const rival = listings.find((listing) => listing.rival !== undefined)?.rival;
+    if (rival !== undefined) this.giveUp(rival);
     this.assertNoDoubt(listings);
     // One name server decides first, preferably one that knows a master. Two new masters could otherwise each be refused by a different one.
     const [first] = listings.toSorted((a, b) => Number(b.hasMaster) - Number(a.hasMaster) || (a.nameServer < b.nameServer ? -1 : 1));
-    if (first?.nameServer !== nameServer) await waitAtMost(clock, OTHERS_WAIT_MS, this.firstAnswer.promise);
+    if (first?.nameServer === nameServer) return;
+    if (this.isWaiting) throw new OperationFailed('refused', 'another name server decides first');
+    await waitAtMost(clock, OTHERS_WAIT_MS, this.firstAnswer.promise);
   }
 
   /** @throws OperationFailed `refused` once the claim has ended */
@@ -99,16 +121,17 @@ export class NameClaim {
     if (ext.has(NAME_TAKEN)) this.giveUp(remark);
     this.assertHeld();
     if (code !== ResponseCode.SUCCESS) return;
-    // The members of a replica set share one commit log, so offsets stay valid after a failover.
-    this.options.displacement.accepted(ext.has(NAME_REGAINED) && !this.options.isElected);
+    const { displacement, isElected, isPromoted, onTakeover } = this.options;
+    // The members of a replica set share one commit log, so offsets stay valid after a failover or a promotion.
+    displacement.accepted(ext.has(NAME_REGAINED) && !isElected && !isPromoted());
     this.term = Math.max(this.term, FIRST_TERM, MasterClaim.decode(ext.get(MASTER_CLAIM) ?? '{}').term);
+    if (this.reason === undefined) return;
+    this.reason = undefined;
+    onTakeover();
   }
 
   private assertHeld(): void {
-    if (this.reason === undefined) return;
-    // Closing removes exactly this broker's registrations, including those under way. A request to unregister could remove the rival's.
-    for (const address of this.options.addresses()) this.options.client.disconnect(address, this.reason);
-    throw new OperationFailed('refused', this.reason);
+    if (this.hasEnded) this.giveUp('');
   }
 
   /** The entry of a dead master expires, whereas a live one renews it. */
@@ -121,11 +144,18 @@ export class NameClaim {
     throw new OperationFailed('refused', `${doubt}. If that master is dead, this broker takes over within about two minutes`);
   }
 
-  private giveUp(reason: string): void {
-    if (this.reason !== undefined) return;
-    this.reason = reason;
-    this.options.displacement.refused();
-    this.options.logger.log('error', 'this broker is out of service because another master has its name', { reason });
+  /** The first reason stays. */
+  private giveUp(remark: string): never {
+    const { addresses, client, displacement, logger } = this.options;
+    if (this.reason === undefined) {
+      this.reason = remark;
+      if (this.isWaiting) this.reason = awaitedNameRemark(remark);
+      displacement.refused();
+      logger.log('error', 'this broker is out of service because another master has its name', { reason: this.reason });
+    }
+    // Closing removes exactly this broker's registrations, including those under way. A request to unregister could remove the rival's.
+    for (const address of addresses()) client.disconnect(address, this.reason);
+    throw new OperationFailed('refused', this.reason);
   }
 
   private async checkAt(nameServer: string, limits: CallOptions): Promise<Listing> {
@@ -140,9 +170,7 @@ export class NameClaim {
     const isRival = await this.isRival(address, { ...limits, timeoutMs: PROBE_TIMEOUT_MS }).catch(() => false);
     if (isRival === false || this.wasAccepted) return listing;
     const reason = nameTakenRemark(brokerName, { address, cluster: set.cluster });
-    if (isRival === 'unknown') return { ...listing, doubt: reason };
-    this.giveUp(reason);
-    return listing;
+    return isRival === 'unknown' ? { ...listing, doubt: reason } : { ...listing, rival: reason };
   }
 
   /** The address of a dead master may now lead to a slave, to a broker with another name, or to this very process. */

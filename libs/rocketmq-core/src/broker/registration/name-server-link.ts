@@ -127,7 +127,7 @@ export class NameServerLink {
     const nowMs = this.options.clock.monotonic();
     const all = !this.registered || nowMs - this.sentAllMs >= this.options.settings.registerNameServerPeriod;
     try {
-      if (this.options.claim?.refusal !== undefined) return;
+      if (this.options.claim?.hasEnded === true) return;
       if (all) {
         this.sentAllMs = nowMs;
         await this.register('all');
@@ -151,7 +151,7 @@ export class NameServerLink {
       this.registered = false;
       // Logged once, not for each attempt. A refusal after an outage has a cause of its own.
       const failure = isOperationFailed(error) && error.reason === 'refused' ? 'refusal' : 'outage';
-      if (this.loggedFailure !== failure && !this.stopping.signal.aborted)
+      if (this.loggedFailure !== failure && !this.stopping.signal.aborted && claim?.isWaiting !== true)
         logger.log('warn', 'failed to register with a name server', { nameServer: address, error: messageOf(error) });
       this.loggedFailure = failure;
       this.retrySoon();

@@ -3,6 +3,7 @@ import type { Clock, FileSystem, Logger } from '../../runtime/index.js';
 import type { BoundAddress } from '../config/bound-address.js';
 import { type BrokerConfig, isMaster } from '../config/broker-config.js';
 import type { RoleAssignment } from '../roles/assignment.js';
+import type { Role } from '../roles/role.js';
 import type { SavedTables } from '../tables/saved-tables.js';
 import type { Displacement } from './displacement.js';
 import { NameClaim } from './name-claim.js';
@@ -15,6 +16,9 @@ interface RegistrationParts {
   readonly root: string;
   readonly tables: SavedTables;
   readonly displacement: Displacement;
+  readonly storeId: string;
+  /** It is created after the registration. */
+  readonly role: Role;
   readonly client: RemotingClient;
   readonly nameServers: NameServers | undefined;
   readonly runtime: { readonly clock: Clock; readonly files: FileSystem; readonly logger: Logger };
@@ -31,10 +35,20 @@ export function newRegistration(parts: RegistrationParts, bootTimestamp: number)
     identity: () => parts.address.identity,
   };
   const isElected = assignment !== undefined;
-  const hasEpochs = () => isElected || files.existsSync(`${parts.root}/epochFileCheckpoint`);
-  return new RegisterLoop({
+  const store = () => ({
+    storeId: parts.storeId,
+    hasEpochs: isElected || files.existsSync(`${parts.root}/epochFileCheckpoint`),
+  });
+  const isPromoted = () => parts.role.isPromoted === true;
+  const onTakeover = () => {
+    parts.role.registered?.();
+    loop.retry();
+  };
+  const loop: RegisterLoop = new RegisterLoop({
     ...shared,
-    claim: isMaster(config) ? new NameClaim({ ...shared, bootTimestamp, hasEpochs, isElected, displacement }) : undefined,
+    claim: isMaster(config)
+      ? new NameClaim({ ...shared, bootTimestamp, store, isElected, isPromoted, onTakeover, displacement })
+      : undefined,
     encode: (topics) => {
       const { dataVersion: version, topics: all } = tables.topics.snapshot();
       const dataVersion = { ...version, stateVersion: assignment?.masterEpoch ?? version.stateVersion };
@@ -44,4 +58,5 @@ export function newRegistration(parts: RegistrationParts, bootTimestamp: number)
     settings: config,
     onOrderedTopics: (topics) => tables.topics.markOrdered(topics),
   });
+  return loop;
 }

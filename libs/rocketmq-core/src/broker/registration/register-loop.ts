@@ -61,7 +61,7 @@ export class RegisterLoop {
     return [...this.links.values()].some((link) => link.isRegistered);
   }
 
-  /** Why this master has left the routes until its restart. */
+  /** Why this master stays out of the routes. */
   get refusal(): string | undefined {
     return this.options.claim?.refusal;
   }

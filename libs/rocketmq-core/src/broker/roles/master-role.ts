@@ -18,6 +18,7 @@ const LAST_WRITES_MS = 1000;
 /** A master: sends its log to slaves, delivers delayed messages and checks transactions. */
 export class MasterRole implements Role {
   haPort: number | undefined;
+  isPromoted = false;
   private link: MasterLink | undefined;
   private linkStopped: Promise<void> | undefined;
   private lastWrites: Timer | undefined;
@@ -81,8 +82,9 @@ export class MasterRole implements Role {
     ];
   }
 
-  /** Otherwise an Apache slave would find this master only with its next registration. */
+  /** Without the announcement, an Apache slave would find this master only with its next registration. */
   registered(): void {
+    if (this.isPromoted) this.savingRole ??= this.roleFile.save('master');
     if (!this.isInSet || this.haPort === undefined) return;
     const { address: masterAddress, haAddress: masterHaAddress } = this.parts.identity();
     const header = { masterAddress, masterHaAddress, masterFlushOffset: 0 };
@@ -119,7 +121,9 @@ export class MasterRole implements Role {
     roleFile.load();
     if (roleFile.role === undefined) return;
     if (roleFile.role === 'slave') await fitTablesToLog(parts);
-    await roleFile.save('master');
+    this.isPromoted = roleFile.role === 'slave' && parts.assignment === undefined;
+    // A promotion is complete once the broker has the name, so that one that waits for it may be restarted.
+    if (!this.isPromoted) await roleFile.save('master');
     // After an election a frozen broker is still registered, and waiting for it would prolong the fail-over.
     if (parts.assignment !== undefined) return;
     // Before the server opens: from then on slaves replace their offsets by those of this broker.

@@ -36,7 +36,9 @@ export interface Role {
   slaveLogEnd?(): number | undefined;
   /** The stages between the loading of the tables and the opening of the server. */
   stages(): readonly Stage[];
-  /** Called once the broker has tried to register. */
+  /** Whether this master with a fixed role was a slave until its start. */
+  readonly isPromoted?: boolean;
+  /** Called once the broker has tried to register and has not been refused. */
   registered?(): void;
   /** Slave: there may be a new master. */
   findMaster?(): void;

@@ -69,7 +69,7 @@ export const brokerRequests = {
       code: ResponseCode.SUCCESS,
       header: { masterAddr, haServerAddr },
       body: orders && encodeKVTable({ table: orders }),
-      ...(outcome.claim && { ext: claimFields(outcome.claim, outcome.isRegained) }),
+      ...(outcome.claim && { ext: claimFields(outcome.claim, outcome.hadOtherStore) }),
     };
   }),
 
@@ -136,9 +136,9 @@ export const brokerRequests = {
   }),
 } satisfies Requests<'arbiter' | 'config' | 'kv' | 'live' | 'logger' | 'records' | 'registry' | 'routes' | 'saveKv'>;
 
-function claimFields(claim: MasterClaim, isRegained = false): Map<string, string> {
+function claimFields(claim: MasterClaim, hadOtherStore = false): Map<string, string> {
   const fields = new Map([[MASTER_CLAIM, MasterClaim.encode(claim).toString()]]);
-  return isRegained ? fields.set(NAME_REGAINED, 'true') : fields;
+  return hadOtherStore ? fields.set(NAME_REGAINED, 'true') : fields;
 }
 
 type Content = Pick<Registration, 'topics' | 'dataVersion' | 'mappings' | 'filterServers'>;

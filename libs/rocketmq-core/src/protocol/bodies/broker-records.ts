@@ -17,7 +17,7 @@ const place = {
   address: always(string, ''),
 };
 
-export const BrokerRecord = defineBody('BrokerRecord', { ...place, topics: always(list(string), []) });
+export const BrokerRecord = defineBody('BrokerRecord', { ...place, storeId: always(string, ''), topics: always(list(string), []) });
 export type BrokerRecord = BodyOf<typeof BrokerRecord>;
 
 export const AbsentBrokers = defineBody('AbsentBrokers', { brokers: always(list(defineBody('AbsentBroker', place).kind), []) });

@@ -1,5 +1,5 @@
 // What masters and name servers tell each other so that a name has one master; see docs/formats/extensions.md.
-import { boolean, long } from './body-kinds.js';
+import { boolean, long, string } from './body-kinds.js';
 import { always, defineBody, type BodyOf } from './define-body.js';
 
 /**
@@ -11,7 +11,7 @@ export const MASTER_CLAIM = 'masterClaim';
 /** An ext field of the response that refuses a master because another one has its name. */
 export const NAME_TAKEN = 'nameTaken';
 
-/** An ext field of the response that accepts a master whose name has meanwhile been used at another address. */
+/** An ext field of the response that accepts a master if the last one had another store. Version 0.9.0 sets it by the addresses instead. */
 export const NAME_REGAINED = 'nameRegained';
 
 /** A master has the term 0 until it is first accepted, so a newcomer never displaces a live one, whatever its clock says. */
@@ -22,6 +22,8 @@ export const MasterClaim = defineBody('MasterClaim', {
   bootTimestamp: always(long, 0),
   /** Whether the store has belonged to a replica set with failover. */
   hasEpochs: always(boolean, false),
+  /** Empty for elected masters, and for those before 0.10.0. */
+  storeId: always(string, ''),
   /** A master that succeeds another one gets a higher term from the name server. */
   term: always(long, 0),
 });
