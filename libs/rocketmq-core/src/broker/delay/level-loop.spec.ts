@@ -5,7 +5,7 @@ import { printProperties, PropertyName, SCHEDULE_TOPIC, type MessageExt } from '
 import { silentLogger, type LogLevel } from '../../runtime/index.js';
 import type { AppendOutcome, MessageDraft, MessageStore } from '../../store/index.js';
 import { MessageWriter } from '../sending/message-writer.js';
-import { QueueReader } from '../readers/queue-reader.js';
+import { QueueReader, type QueueReadRequest } from '../readers/queue-reader.js';
 import { LevelLoop } from './level-loop.js';
 import { levelRedirect } from './level-redirect.js';
 import { LevelTable } from './level-table.js';
@@ -23,13 +23,19 @@ describe('delay levels', () => {
   let loop: LevelLoop;
   let counted: string[];
   let logged: [LogLevel, string][];
+  let readCount: number;
   let refuse: ((draft: MessageDraft) => AppendOutcome | undefined) | undefined;
 
   const newLoop = () => {
     const append = (draft: MessageDraft) => Promise.resolve(refuse?.(draft) ?? writer.append(draft));
     const stats = { countPut: (topic: string) => void counted.push(topic) };
     const logger = { log: (level: LogLevel, text: string) => void logged.push([level, text]) };
-    const reader = new QueueReader(store, silentLogger);
+    const read = async (request: QueueReadRequest) => {
+      const result = await new QueueReader(store, silentLogger).read(request);
+      readCount += result.messages.length;
+      return result;
+    };
+    const reader = { read };
     return new LevelLoop({ levels, delaysMs, store, reader, writer: { append }, stats, clock, logger });
   };
 
@@ -42,6 +48,7 @@ describe('delay levels', () => {
     levels = new LevelTable(() => clock.now());
     counted = [];
     logged = [];
+    readCount = 0;
     refuse = undefined;
     loop = newLoop();
     loop.start();
@@ -56,6 +63,16 @@ describe('delay levels', () => {
   const messages = async (topic = 'TopicTest', queueId = 0): Promise<readonly MessageExt[]> =>
     (await new QueueReader(store, silentLogger).read({ topic, queueId, queueOffset: 0, maxMessages: 1000 })).messages;
   const delivered = async () => (await messages()).map((message) => message.body.toString());
+
+  it('reads few messages for each one that it delivers, however many wait behind it', async () => {
+    for (let at = 0; at < 300; at += 1) {
+      await send(String(at), 3);
+      await clock.advance(100);
+    }
+    await clock.advance(60_000);
+    expect(await delivered()).toHaveLength(300);
+    expect(readCount / 300).toBeLessThan(5);
+  });
 
   it('delivers soon after the delay of the level, never before', async () => {
     await send('a', 1);
