@@ -87,10 +87,11 @@ export class HalfTable {
   }
 }
 
+/** Forgets many entries at once, because each new iterator has to pass the places of all deleted ones. */
 function forgetFirst(table: Map<number, unknown>): void {
   if (table.size <= REMEMBERED_MAX) return;
   for (const first of table.keys()) {
     table.delete(first);
-    return;
+    if (table.size <= 0.99 * REMEMBERED_MAX) return;
   }
 }
