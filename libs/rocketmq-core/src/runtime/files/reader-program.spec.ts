@@ -8,13 +8,13 @@ const BATCH = 32;
 const DISK_READ_SIZE_MAX = 256 * 1024;
 
 /** Runs the program on a model of a page cache before a disk with 3,000 reads per second. @returns the costs for each record */
-function drain({ queues = 8, oneIn = 10, isCached = false }) {
+function drain({ queues = 8, oneIn = 10, isCached = false, callMs = 0.002 }) {
   const cached: { from: number; to: number }[] = [];
   let [nowMs, calls, diskReads, bytes] = [0, 0, 0, 0];
   const readSync = (...[, , , length, from]: [number, Uint8Array, number, number, number]) => {
     bytes += length;
     // The thread is preempted now and then.
-    nowMs += ++calls % 50 === 0 ? 3 : 0.002;
+    nowMs += ++calls % 50 === 0 ? 3 : callMs;
     if (isCached || cached.findLast((range) => range.from <= from && from + length <= range.to) !== undefined) return length;
     cached.push({ from, to: from + length });
     diskReads += Math.ceil(length / DISK_READ_SIZE_MAX);
@@ -37,6 +37,10 @@ function drain({ queues = 8, oneIn = 10, isCached = false }) {
 describe('the program of a reader thread', () => {
   it('reads only the records while they are in the page cache', () => {
     expect(drain({ isCached: true })).toEqual({ diskReads: 0, bytes: RECORD_SIZE });
+  });
+
+  it.each([0.06, 1])('reads little more than the records if a cached read takes %d ms', (callMs) => {
+    expect(drain({ isCached: true, callMs }).bytes).toBeLessThan(1.5 * RECORD_SIZE);
   });
 
   it.each([

@@ -16,6 +16,7 @@ export type BlockTable = ReturnType<typeof createBlockTable>;
  * further blocks at their first miss.
  *
  * Only its duration shows that a read has missed the cache. A single slow read proves nothing, because the thread may have been preempted.
+ * On some file systems every call is slow, so the thread repeats the read first, and leaves the block alone unless the repeat is much faster.
  */
 export const READER_PROGRAM = `
 const { readSync } = require('node:fs');
@@ -27,7 +28,9 @@ const MISS_MS = 0.05;
 const MISSES_MAX = 6;
 const BLOCK_COST = 5;
 const SAVED_READS_MAX = 1024;
+const CACHE_GAIN_MIN = 3;
 const FETCHED = -1;
+const NO_GAIN = -2;
 const blockOf = (position) => Math.floor(position / BLOCK_SIZE);
 const nameOf = (request, at) => (request[0] * 1031 + blockOf(request[at])) | 0;
 let scratch;
@@ -40,10 +43,17 @@ function noteHit(name) {
   if (names[slot] === name && misses[slot] === FETCHED && savedReads[0] < SAVED_READS_MAX) savedReads[0] += 1;
 }
 
-function noteMiss(request, at) {
+function gainsFromCache(request, at, durationMs) {
+  const startMs = performance.now();
+  readSync(request[0], scratch, 0, request[at + 1], request[at]);
+  return (performance.now() - startMs) * CACHE_GAIN_MIN <= durationMs;
+}
+
+function noteMiss(request, at, durationMs) {
   const name = nameOf(request, at);
   const slot = name & ${BLOCKS - 1};
   if (names[slot] !== name || misses[slot] === FETCHED) misses[slot] = 0;
+  else if (misses[slot] === NO_GAIN) return;
   names[slot] = name;
   let expected = ++misses[slot];
   for (let next = at + 2; next < request.length && nameOf(request, next) === name; next += 2) expected += 1;
@@ -51,8 +61,12 @@ function noteMiss(request, at) {
     if (savedReads[0] < BLOCK_COST) return;
     savedReads[0] -= BLOCK_COST;
   }
-  readSync(request[0], (scratch ??= new Uint8Array(BLOCK_SIZE)), 0, BLOCK_SIZE, blockOf(request[at]) * BLOCK_SIZE);
-  misses[slot] = FETCHED;
+  scratch ??= new Uint8Array(BLOCK_SIZE);
+  // The first repeat may have been preempted too.
+  const isGain = gainsFromCache(request, at, durationMs) || gainsFromCache(request, at, durationMs);
+  misses[slot] = isGain ? FETCHED : NO_GAIN;
+  if (!isGain) return;
+  readSync(request[0], scratch, 0, BLOCK_SIZE, blockOf(request[at]) * BLOCK_SIZE);
   lastFetched = name;
 }
 
@@ -65,7 +79,7 @@ function readRanges(request) {
       noteHit(nameOf(request, at));
       startMs = endMs;
     } else {
-      if (hitsSinceMiss < 4) noteMiss(request, at);
+      if (hitsSinceMiss < 4) noteMiss(request, at, endMs - startMs);
       hitsSinceMiss = 0;
       startMs = performance.now();
     }

@@ -39,6 +39,7 @@ export class ReaderThreads {
   async stop(): Promise<void> {
     const { threads } = this;
     this.threads = [];
+    this.blocks = undefined;
     this.hasFailed = false;
     await Promise.all(threads.map((thread) => thread.stop()));
   }
@@ -80,7 +81,8 @@ class ReaderThread {
       execArgv: [],
       env: {},
       workerData: { memory: this.memory, ...blocks },
-      resourceLimits: { maxYoungGenerationSizeMb: 2 },
+      // By default, V8 reserves 512 MiB of address space for a thread's code, and aborts the process if a limit prevents that.
+      resourceLimits: { maxYoungGenerationSizeMb: 2, codeRangeSizeMb: 16 },
     });
     let cause: unknown = 'the thread has exited';
     this.worker.on('message', (isRead: boolean) => this.finish(isRead));
