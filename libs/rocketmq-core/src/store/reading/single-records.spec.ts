@@ -1,0 +1,79 @@
+import { FakeClock } from '../../../testing/fake-clock.js';
+import { SlowReadFileSystem } from '../../../testing/slow-read-file-system.js';
+import { makeStore, messageDraft } from '../../../testing/store-fixtures.js';
+import { decodeRecord, printProperties } from '../../protocol/index.js';
+import type { MessageStore } from '../message-store.js';
+
+const COUNT = 32;
+const bodyOf = (record: Buffer | undefined) => record && Number(decodeRecord(record).body.toString());
+const numbers = Array.from({ length: COUNT }, (_, at) => at);
+
+describe('old records that are found by their offsets', () => {
+  let files: SlowReadFileSystem;
+  let store: MessageStore;
+  let offsets: number[];
+  const logReads = () => files.begun.filter(({ path }) => path.includes('commitlog'));
+
+  async function open(): Promise<void> {
+    store = makeStore(files, { mappedFileSizeCommitLog: 4 * 1024 * 1024 }, { clock: new FakeClock() });
+    await store.open();
+  }
+
+  /** The restart makes every record an old one. */
+  async function fill(size: number): Promise<void> {
+    files = new SlowReadFileSystem();
+    await open();
+    offsets = [];
+    for (const number of numbers) {
+      const properties = printProperties(new Map([['KEYS', 'order']]));
+      const outcome = await store.append(messageDraft({ body: Buffer.from(String(number).padStart(size, '0')), properties }));
+      if (outcome.kind === 'ok') offsets.push(outcome.physicalOffset);
+    }
+    await store.close();
+    await open();
+    files.begun.length = 0;
+  }
+
+  afterEach(() => store.close());
+
+  it.each([
+    [1000, 1],
+    [6000, 2],
+  ])('reads the records of one turn together, which for %d bytes each takes %d reads', async (size, readCount) => {
+    await fill(size);
+    const found = await Promise.all(offsets.toReversed().map((offset) => store.findRecord(offset)));
+    expect(found.map(bodyOf)).toEqual(numbers.toReversed());
+    expect(logReads()).toHaveLength(readCount);
+  });
+
+  it('reads the hits of a query together', async () => {
+    await fill(1000);
+    const query = { topic: 'TopicTest', key: 'order', type: 'key', maxNum: COUNT, beginMs: 0, endMs: Infinity } as const;
+    expect((await store.queryByKey(query)).records.map(bodyOf)).toEqual(numbers);
+    expect(logReads()).toHaveLength(2);
+  });
+
+  it('finds large and repeated records beside offsets at which none starts', async () => {
+    await fill(100_000);
+    const [first = 0, second = 0] = offsets;
+    const found = await Promise.all([first, first + 1, second - 1, second, second].map((offset) => store.findRecord(offset)));
+    expect(found.map(bodyOf)).toEqual([0, undefined, undefined, 1, 1]);
+  });
+
+  it('fails only for the record that the disk cannot read', async () => {
+    await fill(6000);
+    files.unreadable = { path: 'commitlog', from: 0, to: 1 };
+    const results = await Promise.allSettled(offsets.map((offset) => store.findRecord(offset)));
+    expect(results.map((one) => (one.status === 'fulfilled' ? bodyOf(one.value) : 'failed'))).toEqual(['failed', ...numbers.slice(1)]);
+  });
+
+  it('stores new messages while the disk delays the reads', async () => {
+    await fill(1000);
+    const release = files.holdReads();
+    const finding = Promise.all(offsets.map((offset) => store.findRecord(offset)));
+    expect(await store.append(messageDraft())).toMatchObject({ kind: 'ok' });
+    expect(files.running).toBe(1);
+    release();
+    expect((await finding).map(bodyOf)).toEqual(numbers);
+  });
+});
