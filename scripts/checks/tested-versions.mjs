@@ -22,6 +22,7 @@ const LIBRARIES = [
   'mysql2',
   'typeorm',
   '@prisma/client',
+  '@prisma/orm-postgres',
   'drizzle-orm',
   'sequelize',
   '@mikro-orm/core',

@@ -18,13 +18,19 @@ export const releaseStacks = {
     libraries: 'orms:sequelize,mikroOrm7',
     specs: '(atomicity|database|failover)/postgres',
   },
+  'postgres-next': {
+    node: '24',
+    servers: {},
+    libraries: 'next:drizzle,prisma8',
+    specs: '(atomicity|database|failover|rehearsal)/postgres',
+  },
   'mysql-oldest': {
     node: '24',
     servers: { mysql: '8.0' },
     libraries: 'oldest:typeOrmTransactional',
     specs: '(atomicity|database|failover)/mysql',
   },
-  'mysql-newest': { node: '24', servers: { mysql: '9.6' }, libraries: 'newest:prisma', specs: '(atomicity|database|failover)/mysql' },
+  'mysql-newest': { node: '24', servers: { mysql: '9.6' }, libraries: 'next:prisma,drizzle', specs: '(atomicity|database|failover)/mysql' },
   orms: { node: '24', servers: {}, libraries: 'orms:mikroOrm6', specs: '(atomicity|failover)/mariadb|orms/' },
   'mongodb-oldest': { node: '24', servers: { mongodb: '6.0' }, specs: 'mongodb/(mongoose-|replica-set)' },
 };

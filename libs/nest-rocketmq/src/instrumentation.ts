@@ -12,6 +12,7 @@ export { CAUSE_ID } from './listener/cause.js';
 export type { FaultInjector, Messages } from './listener/fault-injector.js';
 export type { ListenerEndpoint } from './listener/listener-endpoint.js';
 export { hasMethods, ignore, overlay, override, textOf } from './sql/adapters/pools.js';
+export { PRISMA_8_ROUTING, type Routing as Prisma8Routing } from './sql/adapters/prisma-8.js';
 export { handleOf, statementOf, type Client as PrismaClient, type Request as PrismaRequest } from './sql/adapters/prisma.js';
 export { TRANSACTION_METADATA } from './transactional-messages/transaction-listener.js';
 export { otherClientsIn } from './unit-of-work/unjoined-clients.js';

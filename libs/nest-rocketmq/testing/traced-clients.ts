@@ -1,6 +1,6 @@
 // The adapters see only the statements of their own transactions. A rehearsal needs all statements, so it wraps the clients for the length of a run.
 import { EventEmitter } from 'node:events';
-import { hasMethods, overlay, override, textOf, type PrismaClient } from '../src/instrumentation.js';
+import { hasMethods, overlay, override, PRISMA_8_ROUTING, textOf, type Prisma8Routing, type PrismaClient } from '../src/instrumentation.js';
 import { tracePrisma } from './traced-prisma.js';
 import { sqlStatement, tracedClient, type ClientTracer, type Lease, type TracedClient } from './traced-statement.js';
 
@@ -69,6 +69,8 @@ function tracedConnect(tracer: ClientTracer, pool: object, original: Method, isS
 }
 
 function tracePg(pool: Methods<'connect' | 'query'>, tracer: ClientTracer): TracedClient {
+  const routing = Reflect.get(pool, PRISMA_8_ROUTING) as Prisma8Routing | undefined;
+  if (routing !== undefined) tracer.replace(routing, 'lendsViews', () => () => true);
   tracer.replace(pool, 'query', (query) => tracedQuery(tracer, pool, query));
   tracer.replace(pool, 'connect', (original) => {
     const connect = tracedConnect(tracer, pool, original);

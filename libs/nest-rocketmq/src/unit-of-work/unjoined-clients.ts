@@ -2,7 +2,7 @@
 import type { ModulesContainer } from '@nestjs/core';
 import { hasSlots } from './transaction-slots.js';
 
-/** An adapter notes its pool under this key on a client that reveals it only asynchronously. */
+/** An adapter notes its pool under this key on a client that does not reveal it, or only asynchronously. */
 export const ADAPTED_POOL = Symbol.for('nest-rocketmq.adapted-pool');
 
 interface Client {
@@ -27,9 +27,13 @@ function poolOfKnex({ client }: Client): object | undefined {
 /** Each model also refers to Mongoose itself, whose default connection usually stays unopened. */
 const poolOfMongoose = (client: Client) => (client.connections === undefined ? (client.client ?? client) : client.connections[0]?.client);
 
+const PRISMA_8_MEMBERS = ['runtime', 'context', 'contract', 'orm'];
+export const isPrisma8 = (value: unknown): boolean => PRISMA_8_MEMBERS.every((member) => member in Object(value));
+
 /** Kysely is missing, because it does not reveal whether it shares a pool. */
 const LIBRARIES: readonly Library[] = [
   ['Prisma', ['_executeRequest', '$connect'], (client) => client._originalClient ?? client],
+  ['Prisma 8', PRISMA_8_MEMBERS, (client) => client[ADAPTED_POOL] ?? client],
   ['TypeORM', ['createQueryRunner', 'createEntityManager']],
   ['drizzle', ['session', 'select', '$with'], ({ session }) => unwrapped(session?.client)],
   ['pg', ['connect', 'query', 'newClient']],
@@ -99,8 +103,10 @@ export function otherClientsIn(modules: ModulesContainer): ReadonlyMap<object, s
 export function otherClientsWarning(modules: ModulesContainer): string | undefined {
   const names = otherClientsIn(modules);
   if (names.size === 0) return undefined;
+  const hasPrisma8 = [...names.keys()].some(isPrisma8);
   return (
     `these database clients do not join transactions, so a rollback does not undo their writes and a retry repeats them: ${[...names.values()].join(', ')}. ` +
-    'If one of them writes to the same database as the adapter, replace it with the instance that the adapter uses'
+    'If one of them writes to the same database as the adapter, replace it with the instance that the adapter uses' +
+    (hasPrisma8 ? '. A client of Prisma 8 needs prisma8Adapter, even if it shares the pool of another adapter' : '')
   );
 }

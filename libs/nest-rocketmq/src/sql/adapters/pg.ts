@@ -139,10 +139,16 @@ export function pgConnection(client: PgDriverClient, pool: unknown): GuardedConn
   };
 }
 
+const FIND = Symbol.for('nest-rocketmq.find-transaction');
+
+/** Returns the transaction that the calling code joins on this pool, whichever adapter has intercepted it. */
+export const transactionOn = (pool: object) => (Reflect.get(pool, FIND) as FindTransaction | undefined)?.();
+
 export function interceptPgPool(target: object, find: FindTransaction): void {
   if (!hasMethods(target, 'connect', 'query')) return;
   // The proxy of @nestjs/observe wraps every function, including the pool's Promise constructor.
   const pool = unproxied(target) as PgDriverPool;
+  Reflect.defineProperty(pool, FIND, { value: find, configurable: true });
   // Each call looks the method up again, because tracing libraries patch the prototype.
   const original = <Name extends keyof PgDriverPool>(name: Name) => {
     const own = Object.hasOwn(pool, name) ? pool[name] : undefined;

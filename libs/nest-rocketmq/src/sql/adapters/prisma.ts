@@ -1,5 +1,6 @@
 // Every operation of Prisma passes through `_executeRequest`, after its extensions and middleware, with the transaction as a parameter. Extended
 // clients and transaction clients inherit that method from the original client. A client without these members is not guarded, and startup says so.
+import { InvalidInput } from 'rocketmq-core/client';
 import { TransactionEndedError } from '../../errors.js';
 import { type DatabaseAdapter, type DatabaseDialect } from '../base/database-adapter.js';
 import { type FindTransaction, type GuardedTransaction, type Participant, type Protected } from '../base/interception.js';
@@ -10,6 +11,7 @@ import { prismaPool } from './prisma-pool.js';
 import { engineSavepoints, runNested, type Engine } from './prisma-savepoint.js';
 import { isolationLevelIn, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
+import { isPrisma8 } from '../../unit-of-work/unjoined-clients.js';
 import { numberOption } from '../../number-option.js';
 
 /** `itx` is an interactive transaction, and `batch` the array form of `$transaction`. */
@@ -74,7 +76,7 @@ export const handleOf = (client: Client) => client._createPrismaPromise((handle)
 /** Prisma spells the levels like `ReadCommitted`. */
 const prismaLevel = (level: IsolationLevel) => level.toLowerCase().replace(/(?:^| )(\w)/g, (_, letter: string) => letter.toUpperCase());
 const levelOf = ({ options }: Batch | Interactive) => isolationLevelIn(String(options?.isolationLevel));
-const optionsFor = (level: IsolationLevel) => ({ isolationLevel: prismaLevel(level) });
+export const optionsFor = (level: IsolationLevel) => ({ isolationLevel: prismaLevel(level) });
 
 /** The statements of a model's operation are not known yet, so this outline stands for them. */
 function outlineOf(root: Client, { action, model = '' }: Request): string {
@@ -202,11 +204,14 @@ const TIMER_MAX_MS = 2 ** 31 - 1;
 const UNKNOWN_POOL =
   'this version of Prisma does not expose its pool size, so only one transaction runs at a time. Pass poolSize to prismaAdapter';
 
-/** For a `PrismaClient`, which reveals neither its dialect nor the size of its pool. The transaction is a `Prisma.TransactionClient`. */
+const NOT_VERSION_8 = 'prismaAdapter supports Prisma 6 and 7, but it was given a client of Prisma 8. Use prisma8Adapter(db, pool)';
+
+/** For a `PrismaClient` of Prisma 6 or 7, which reveals neither its dialect nor the size of its pool. The transaction is a `Prisma.TransactionClient`. */
 export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...values: unknown[]): PromiseLike<unknown> }>(
   client: { $transaction<T>(work: (transaction: Tx) => Promise<T>, limits: { maxWait: number; timeout: number }): Promise<T> },
   { dialect, poolSize }: { readonly dialect: DatabaseDialect; readonly poolSize?: number },
 ): DatabaseAdapter<Tx> {
+  if (isPrisma8(client)) throw new InvalidInput('client', NOT_VERSION_8);
   const { _originalClient: root = client as unknown as Client, _clientVersion: version } = client as unknown as Client;
   const major = parseInt(String(version), 10);
   // Prisma 7 has 10 connections by default. Earlier versions have 2 for each core and one more, so only 3 are certain.

@@ -27,7 +27,7 @@ const JOINING_MODES: readonly Mode[] = ['defaults', 'joinTransactions'];
 /** These join through their own `@Transactional()`, so they also keep the guarantee without the option. */
 const AMBIENT = ['nestjsCls', 'typeOrmTransactional'];
 /** The transaction objects of these libraries open nested transactions. Those of Prisma do so from version 7 on. */
-const NESTING = ['drizzle', 'typeOrm', ...(usesOldest ? [] : ['prisma'])];
+const NESTING = ['drizzle', 'typeOrm', 'prisma8', ...(usesOldest ? [] : ['prisma'])];
 /** The libraries with which CI runs the single situations. It runs the searches with every library on both dialects. */
 const JOINING_IN_CI: Selection = {
   postgres: ['driver', 'drizzle', 'typeOrm', 'nestjsCls'],
@@ -56,7 +56,7 @@ export function useServer(dialect: DatabaseDialect, start: () => Promise<Databas
 }
 
 function loadedVersion(world: World, name: string): void {
-  if (name !== 'driver' && !usesOrms)
+  if (name !== 'driver' && name !== 'prisma8' && !usesOrms)
     it(`loads the ${usesOldest ? 'oldest' : 'newest'} tested version of the library`, () => {
       const [packageName, version] = world.library.loaded!;
       expect(version).toBe(lockedVersion(packageName));

@@ -29,7 +29,6 @@ const PUT = {
   mysql: 'CREATE FUNCTION IF NOT EXISTS put(x text) RETURNS int DETERMINISTIC BEGIN INSERT INTO writes VALUES (x); RETURN 1; END',
 };
 const [a, b, c, d] = [write('a'), write('b'), write('c'), write('d')];
-const refusedAsParallel = { rows: [], error: expect.stringContaining('code that ran in parallel') as unknown };
 
 function event() {
   const { fire, fired } = signal();
@@ -39,13 +38,19 @@ function event() {
 /** Runs `parallel` in the middle of a nested transaction, but outside its callback. */
 function beside(parallel: Code, before: Code, after: Code): Code {
   const [begun, done] = [event(), event()];
-  return all(caught(nested(before, begun.fire, done.wait, after)), sequence(begun.wait, parallel, done.fire));
+  const other: Code = (place) => sequence(begun.wait, parallel)(place).finally(done.fire);
+  return all(caught(nested(before, begun.fire, done.wait, after)), other);
 }
 
 export function nestingContract(world: World, rival: () => Library, dialect: keyof typeof PUT, mode: Mode): void {
   describe(`a nested transaction (with ${mode})`, () => {
     let service: Service;
     beforeEach(async () => (service = await world.start({ ...optionsOf(mode), relay: false })));
+
+    function refusedAsParallel() {
+      const text = world.library.ordinary.suspendsParent === true ? 'is open on this transaction' : 'code that ran in parallel';
+      return { rows: [], error: expect.stringContaining(text) as unknown };
+    }
 
     async function outcomeOf(...steps: Code[]) {
       await execute(rival(), 'DELETE FROM writes', insert('taken'));
@@ -71,12 +76,12 @@ export function nestingContract(world: World, rival: () => Library, dialect: key
     });
 
     it('does not undo a parallel write after a transaction inside it has ended', async () => {
-      expect(await outcomeOf(beside(a, nested(b), fail))).toMatchObject(refusedAsParallel);
+      expect(await outcomeOf(beside(a, nested(b), fail))).toMatchObject(refusedAsParallel());
     });
 
     it('does not undo what a parallel SELECT has written', async () => {
       await execute(rival(), PUT[dialect]);
-      expect(await outcomeOf(beside(writeInFunction('a'), b, fail))).toMatchObject(refusedAsParallel);
+      expect(await outcomeOf(beside(writeInFunction('a'), b, fail))).toMatchObject(refusedAsParallel());
     });
 
     it('does not undo the parent that it has outlived', async () => {
@@ -107,7 +112,7 @@ export function nestingContract(world: World, rival: () => Library, dialect: key
         });
 
         it('does not undo a parallel write', async () => {
-          expect(await outcomeOf(beside(a, b, caught(duplicate)))).toMatchObject(miscounts() ? failed : refusedAsParallel);
+          expect(await outcomeOf(beside(a, b, caught(duplicate)))).toMatchObject(miscounts() ? failed : refusedAsParallel());
         });
       });
 

@@ -128,11 +128,16 @@ const drizzleRun =
     return client.execute(sql(texts, ...values));
   };
 
+/** Version 1 takes its pool only in an object, which version 0.30 does not understand. */
+export function drizzleOn<Db>(create: (...args: never) => unknown, client: object, config: object = {}): Db {
+  return Reflect.apply(create, undefined, usesOldest ? [client, config] : [{ ...config, client }]) as Db;
+}
+
 function drizzleOnMysql(load: NodeJS.Require, url: string): Library {
   const { sql } = load('drizzle-orm') as typeof Drizzle;
   const mysqlCore = load('drizzle-orm/mysql-core') as typeof MySqlCore;
   const pool = createPool(url);
-  const db = (load('drizzle-orm/mysql2') as typeof OnMySql).drizzle(pool);
+  const db = drizzleOn<OnMySql.MySql2Database>((load('drizzle-orm/mysql2') as typeof OnMySql).drizzle, pool);
   const writes = mysqlCore.mysqlTable('writes', { id: mysqlCore.text('id') });
   const prepared = db
     .insert(writes)
@@ -161,7 +166,7 @@ function drizzleOnPostgres(load: NodeJS.Require, url: string): Library {
   const pgCore = load('drizzle-orm/pg-core') as typeof PgCore;
   // drizzle 0.30 recognizes a pool only if it comes from the copy of `pg` that drizzle itself loads.
   const pool = new (load('pg') as typeof pg).Pool({ connectionString: url });
-  const db = (load('drizzle-orm/node-postgres') as typeof OnPg).drizzle(pool);
+  const db = drizzleOn<OnPg.NodePgDatabase>((load('drizzle-orm/node-postgres') as typeof OnPg).drizzle, pool);
   const writes = pgCore.pgTable('writes', { id: pgCore.text('id') });
   const prepared = db
     .insert(writes)

@@ -3,7 +3,8 @@ import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import type { DatabaseDialect } from '../../../src/index.js';
 import { libraries, type OpenLibrary } from './libraries.js';
 import { orms, sequelize } from './orms.js';
-import { namedLibraries, usesOrms } from './versions.js';
+import { prisma8 } from './prisma-8.js';
+import { namedLibraries, usesNext, usesOrms } from './versions.js';
 
 function namedAmong(all: Readonly<Record<string, OpenLibrary>>): [string, OpenLibrary][] {
   return (namedLibraries ?? Object.keys(all)).map((name) => {
@@ -13,7 +14,7 @@ function namedAmong(all: Readonly<Record<string, OpenLibrary>>): [string, OpenLi
   });
 }
 
-export const testedLibraries = namedAmong(usesOrms ? orms : libraries);
+export const testedLibraries = namedAmong(usesOrms ? orms : { ...libraries, ...(usesNext && { prisma8 }) });
 
 export type Selection = Readonly<Record<DatabaseDialect, readonly (keyof typeof libraries)[]>>;
 

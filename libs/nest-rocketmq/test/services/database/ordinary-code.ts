@@ -26,6 +26,8 @@ export interface OrdinaryCode<Tx = unknown> {
   readonly serializable: Begin;
   /** Runs the work behind a savepoint of the given transaction, if the library can. */
   readonly savepoint?: (transaction: Tx, work: (run: Run) => Promise<void>) => Promise<unknown>;
+  /** Whether the library itself rejects any use of a transaction object while a savepoint of it is open. */
+  readonly suspendsParent?: boolean;
   /** The client of `pg` behind a transaction, if the library reveals it. */
   readonly pgClient?: (transaction: Tx) => unknown;
 }

@@ -18,20 +18,36 @@ const blocksUnder = (heading: string) =>
   [...page.slice(page.indexOf(`### ${heading}\n`)).matchAll(/```\w+\n(.*?)```/gs)].map(([, code = '']) => code);
 
 /** Runs a tool in a project that has these files. @returns its output */
-async function runTool(files: Record<string, string>, tool: string, ...args: string[]): Promise<string> {
-  const tools = await installed('schema-tools');
+async function runIn(tools: string, files: Record<string, string>, program: string, args: string[]): Promise<string> {
   const cwd = await mkdtemp(join(tools, 'project-'));
   for (const [name, text] of Object.entries(files)) await writeFile(join(cwd, name), text);
   const env = {
     ...process.env,
     CHECKPOINT_DISABLE: '1',
+    DO_NOT_TRACK: '1',
     PRISMA_SCHEMA_ENGINE_BINARY: '/bin/false',
     PRISMA_QUERY_ENGINE_LIBRARY: '/bin/false',
   };
-  const { stdout, stderr } = await run(join(tools, 'node_modules/.bin', tool), args, { cwd, env }).finally(() =>
-    rm(cwd, { recursive: true }),
-  );
+  const { stdout, stderr } = await run(program, args, { cwd, env }).finally(() => rm(cwd, { recursive: true }));
   return stdout + stderr;
+}
+
+async function runTool(files: Record<string, string>, tool: string, ...args: string[]): Promise<string> {
+  const tools = await installed('schema-tools');
+  return runIn(tools, files, join(tools, 'node_modules/.bin', tool), args);
+}
+
+/** The package `prisma` adds a cloud platform to the commands of the toolchain, and is too large to install for this test. */
+async function prisma8Update(url: string): Promise<string> {
+  const files = {
+    'package.json': JSON.stringify({ type: 'module', dependencies: { '@prisma/orm-postgres': '8' } }),
+    'orm.js': `import { runOrmBin } from '@prisma/orm-toolchain/cli'; await runOrmBin();`,
+    'contract.prisma': `// use prisma-8\ncapabilities {\n+postgres15\n+postgresDriver\n}\n${blocksUnder('Prisma 8')[0]}`,
+    'prisma.config.ts': `import { definePrismaConfig } from '@prisma/cli-engine';
+import { defineConfig } from '@prisma/orm-postgres/config';
+export default definePrismaConfig({ orm: defineConfig({ contract: './contract.prisma', db: { connection: '${url}' } }) });`,
+  };
+  return runIn(await installed('prisma-8'), files, 'sh', ['-c', 'node orm.js contract emit && node orm.js db update --format human']);
 }
 
 const prismaSchema = (provider: string, url: string, heading: string) =>
@@ -114,6 +130,14 @@ describe('on PostgreSQL', () => {
     expect(output).toContain('already in sync');
     // A Prisma model cannot declare the partial index, which only earlier releases read.
     await apply(empty, ...databaseSchema('postgres').filter((text) => text.includes('_by_key')));
+    for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
+  });
+
+  itInLongSet('db update of Prisma 8 leaves the tables as they are, and creates the same ones', async () => {
+    const [existing, empty] = [await create(...databaseSchema('postgres')), await create()];
+    const expected = await catalogOf(existing);
+    const [output] = await Promise.all([existing, empty].map(prisma8Update));
+    expect(output).not.toMatch(/Drop|Create|Alter/);
     for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
   });
 

@@ -28,7 +28,7 @@ export function joinProof(world: World, open: () => Promise<Library>): void {
         provider('Scoped', { request: new Proxy({}, { has: refuse, get: refuse, ownKeys: refuse }) }),
       ];
       const { warnings } = await world.start({ ...recommended, providers });
-      expect([warnings, reads]).toEqual([[expect.stringMatching(/repeats them: Billing.client in App \(\w+\)\. /)], 0]);
+      expect([warnings, reads]).toEqual([[expect.stringMatching(/repeats them: Billing.client in App \([\w ]+\)\. /)], 0]);
       const rocketmq = { defaults: '0.6', silencedWarnings: ['other-database-clients'] } as const;
       expect((await world.start({ ...recommended, rocketmq, providers })).warnings).toEqual([]);
       providers.push(provider('Store', new SqlIdempotencyStore({ adapter: second.adapter })));

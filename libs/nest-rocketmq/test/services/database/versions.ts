@@ -1,4 +1,5 @@
 // Chooses the versions of TypeORM, drizzle and Prisma. With TEST_LIBRARIES=oldest, the tests load them from `tools/oldest-libraries`.
+// With TEST_LIBRARIES=next, they load drizzle from `tools/drizzle-1`, and can also name prisma8.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
@@ -6,11 +7,12 @@ import { installed } from './installed.js';
 
 const { TEST_LIBRARIES = 'newest' } = process.env;
 const [set = '', names] = TEST_LIBRARIES.split(':');
-if (!['newest', 'oldest', 'orms'].includes(set))
+if (!['newest', 'oldest', 'next', 'orms'].includes(set))
   throw new RangeError(
-    `TEST_LIBRARIES is "${TEST_LIBRARIES}"; use newest, oldest or orms, or a part of one, such as oldest:typeOrm,prisma`,
+    `TEST_LIBRARIES is "${TEST_LIBRARIES}"; use newest, oldest, next or orms, or a part of one, such as oldest:typeOrm,prisma`,
   );
 export const usesOldest = set === 'oldest';
+export const usesNext = set === 'next';
 /** Whether the suites run with Sequelize and MikroORM instead of the other libraries. */
 export const usesOrms = set === 'orms';
 /** The libraries that run every contract. If none are named, each suite has its own selection. */
@@ -19,7 +21,11 @@ export const namedLibraries = names?.split(',');
 export type PackageName = 'typeorm' | 'drizzle-orm' | '@prisma/client';
 
 /** The folder of `tools/` that locks the package, or undefined if the root does. */
-const toolOf = (name: PackageName) => (usesOldest ? 'oldest-libraries' : name === '@prisma/client' ? 'prisma' : undefined);
+function toolOf(name: PackageName): string | undefined {
+  if (usesOldest) return 'oldest-libraries';
+  if (name === 'drizzle-orm' && usesNext) return 'drizzle-1';
+  return name === '@prisma/client' ? 'prisma' : undefined;
+}
 
 export async function manifestFor(name: PackageName): Promise<string> {
   const tool = toolOf(name);
