@@ -1,6 +1,6 @@
 // A send does not join a transaction that the application opens with its database library alone. Released programs rely on that, so it only warns.
 import { Logger } from '@nestjs/common';
-import { applicationFrames } from '../connection/call-site.js';
+import { applicationFrames, currentStack } from '../connection/call-site.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { enterSendScope, inSendScope, type UnjoinedTransaction } from '../connection/send-scope.js';
 import type { TransactionWatch } from '../unit-of-work/transaction-watch.js';
@@ -96,7 +96,7 @@ export class UnjoinedSends {
 
   /** Inside `database.transaction`, only the rollback of a transaction with a callback withdraws its sends. */
   report(hasCallback: boolean): void {
-    const [place, ...callers] = applicationFrames();
+    const [place, ...callers] = applicationFrames(currentStack());
     if (this.places.has(place)) return;
     this.places.add(place);
     const calls = callers.length === 0 ? '' : `, called from ${callers.slice(0, CALLERS_MAX).join(' and ')},`;
