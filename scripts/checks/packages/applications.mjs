@@ -39,7 +39,9 @@ function writeSources(path, { platform, isMonorepo, way }) {
   const decorators = { experimentalDecorators: true, emitDecoratorMetadata: true };
   const compilerOptions = { ...decorators, module: 'commonjs', target: 'es2021', strict: true, skipLibCheck: true, outDir: 'dist' };
   write('tsconfig.json', { compilerOptions, include: [sourceRoot] });
-  write('jest.config.json', { roots: [sourceRoot], transform: { '\\.ts$': 'ts-jest' }, testTimeout: 180_000 });
+  // Where `tsc` has just checked the types of these files, ts-jest need not repeat that.
+  const tsJest = ['ts-jest', isMonorepo ? {} : { tsconfig: { isolatedModules: true } }];
+  write('jest.config.json', { roots: [sourceRoot], transform: { '\\.ts$': tsJest }, testTimeout: 180_000 });
   const shop = { type: 'application', root: 'apps/shop', sourceRoot };
   if (isMonorepo) write('nest-cli.json', { monorepo: true, compilerOptions: { webpack: true }, projects: { shop } });
 }
