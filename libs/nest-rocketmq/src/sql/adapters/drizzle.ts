@@ -91,13 +91,15 @@ const REPLICA_READS = ['select', 'selectDistinct', 'selectDistinctOn', '$count',
 
 /** A replica cannot see the writes of an open transaction, so the reads of joined code go to the primary. */
 function interceptReplicaReads(db: object, primary: object, find: FindTransaction): void {
+  // From version 1 on, the object inherits its methods from the primary, and only an explicit `$replica` reads elsewhere.
+  if (Object.getPrototypeOf(db) === primary) return;
   const original = Object.defineProperties({}, Object.getOwnPropertyDescriptors(db));
   const target = () => (find() === undefined ? original : primary) as Record<string, (...args: unknown[]) => unknown>;
   for (const name of REPLICA_READS) if (name in db) Reflect.set(db, name, (...args: unknown[]) => target()[name]?.(...args));
   Reflect.defineProperty(db, 'query', { get: () => target().query });
 }
 
-/** `withReplicas` returns a plain object. */
+/** `withReplicas` returns an object of its own, which refers to the primary. */
 const primaryOf = <Db extends object>(db: Db): Db => (db as { $primary?: Db }).$primary ?? db;
 
 function guardOf<Tx>(driver: Driver, pool: object, given: object, query: DatabaseAdapter<Tx>['query']): Guard<Tx> {

@@ -110,12 +110,15 @@ function drizzleReplicas(world: World, url: () => string): void {
     const db = core.withReplicas(on(primary), [on(replica)], ([first]) => ((replicaReads += 1), first!));
     const adapter = drizzleAdapter(db, (load('drizzle-orm') as typeof Drizzle).sql);
     const { app, database } = await world.start({ ...RECOMMENDED, relay: false }, { ...world.library, adapter });
-    const read = async () => [...(await db.select().from(effects)), ...(await db.query.effects.findMany())].length;
+    const readOn = async (from: typeof db) => [...(await from.select().from(effects)), ...(await from.query.effects.findMany())].length;
+    const read = () => readOn(db);
+    // Version 1 reads from a replica only on request.
+    const readOutside = usesNext ? () => read().then(() => readOn(Reflect.get(db, '$replica') as typeof db)) : read;
     const work = async () => {
       await db.insert(effects).values({ value: '1' });
-      return { inside: await read(), outside: await database.outside(read), replicaReads };
+      return { inside: await read(), outside: await database.outside(readOutside), replicaReads };
     };
     const found = await database.transaction(work).finally(() => app.close().then(() => Promise.all([primary.end(), replica.end()])));
-    expect(found).toEqual({ inside: 2, outside: 0, replicaReads: 2 });
+    expect(found).toEqual({ inside: 2, outside: 0, replicaReads: usesNext ? 1 : 2 });
   });
 }
