@@ -97,7 +97,6 @@ interface GrowingTotals {
   readonly putTimes: number;
   readonly getFoundTimes: number;
   readonly getMissTimes: number;
-  readonly getMessageCount: number;
   readonly putLatencies: readonly number[];
 }
 
@@ -136,11 +135,11 @@ export function sampleLoop({ clock, logger, totals, rates, stats }: SampleLoopOp
   let sampledMs = clock.monotonic();
   const run = async () => {
     const nowMs = clock.monotonic();
-    const { putTimes, getFoundTimes, getMissTimes, getMessageCount, putLatencies } = totals();
+    const { putTimes, getFoundTimes, getMissTimes, putLatencies } = totals();
     rates.put.sample(putTimes, nowMs);
     rates.getFound.sample(getFoundTimes, nowMs);
     rates.getMiss.sample(getMissTimes, nowMs);
-    rates.transferred.sample(getMessageCount, nowMs);
+    rates.transferred.sample(stats.deliveredTotal, nowMs);
     rates.putLatencies.sample(putLatencies, nowMs);
     rates.putDays.note(stats.putTotal, clock.now());
     rates.getDays.note(stats.getTotal, clock.now());

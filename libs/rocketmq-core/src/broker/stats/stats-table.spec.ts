@@ -29,6 +29,13 @@ describe('StatsTable', () => {
     expect([...stats.unknownPuts()]).toEqual([]);
   });
 
+  it('does not count the reads of tools as deliveries', () => {
+    const stats = new StatsTable('C', () => 0);
+    stats.countGet('G', 'T', { messages: 3, bytes: 400 });
+    stats.countGet('TOOLS_CONSUMER', 'T', { messages: 5, bytes: 500 });
+    expect(stats.deliveredTotal).toBe(3);
+  });
+
   it('keeps system topics out of the totals of the day, and message types apart', () => {
     const stats = new StatsTable('C', () => 0);
     stats.countPut('T', 1, { kind: 'ok', size: 100 });

@@ -1,4 +1,4 @@
-import { isSystemTopic } from '../../protocol/index.js';
+import { isPredefinedGroup, isSystemTopic } from '../../protocol/index.js';
 import { forEachInSlices, type TurnClock } from '../../runtime/index.js';
 import type { AppendOutcome } from '../../store/index.js';
 import { StatsItem, type StatsSnapshot } from './stats-item.js';
@@ -35,6 +35,7 @@ export class StatsTable {
   private readonly brokerGet: StatsItem;
   private putCount = 0;
   private getCount = 0;
+  private deliveredCount = 0;
 
   /** @param cluster the key of the broker's totals */
   constructor(
@@ -82,6 +83,7 @@ export class StatsTable {
     counts.bytes.add(flow.bytes);
     this.brokerGet.add(flow.messages);
     if (!counts.isSystem) this.getCount += flow.messages;
+    if (!isPredefinedGroup(group)) this.deliveredCount += flow.messages;
   }
 
   /** @param topic the original topic of the message */
@@ -105,6 +107,11 @@ export class StatsTable {
   }
   get getTotal(): number {
     return this.getCount;
+  }
+
+  /** Messages that consumers have received. Tools such as the console read under a predefined group, which is left out. @internal */
+  get deliveredTotal(): number {
+    return this.deliveredCount;
   }
 
   putPerSecond(topic: string): number {
