@@ -1,6 +1,7 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
-import { eq, sql } from 'drizzle-orm';
+import { desc, eq, sql } from 'drizzle-orm';
 import { integer, pgTable, text } from 'drizzle-orm/pg-core';
+import { orders } from '../src/database/schema.js';
 import type { Order, OrderStatus } from '../src/orders/order.js';
 import { OrdersRepository } from '../src/orders/orders.repository.js';
 
@@ -12,6 +13,12 @@ export class CountingOrdersRepository extends OrdersRepository implements OnModu
   /** The migrations belong to the service, which has no such column. Databases of releases up to 0.4.0 already have it. */
   async onModuleInit(): Promise<void> {
     await this.database.queries.execute('ALTER TABLE orders ADD COLUMN IF NOT EXISTS confirmations integer DEFAULT 0 NOT NULL');
+  }
+
+  /** Newest first. */
+  async latestIds(count: number): Promise<string[]> {
+    const rows = await this.database.queries.select({ id: orders.id }).from(orders).orderBy(desc(orders.createdAt)).limit(count);
+    return rows.map(({ id }) => id);
   }
 
   override async findById(id: string): Promise<(Order & { confirmations: number }) | undefined> {

@@ -1,6 +1,8 @@
-import { Controller, Get, Header, Sse, UseGuards } from '@nestjs/common';
+import { Controller, Get, Header, Inject, Sse, UseGuards } from '@nestjs/common';
 import { readFile } from 'node:fs/promises';
 import { map } from 'rxjs';
+import { OrdersRepository } from '../src/orders/orders.repository.js';
+import { CountingOrdersRepository } from './counting-orders.repository.js';
 import { DeliveryFeed } from './delivery-feed.js';
 import { LocalGuard } from './local.guard.js';
 
@@ -8,10 +10,20 @@ import { LocalGuard } from './local.guard.js';
 const root = new URL(import.meta.url.endsWith('.ts') ? '..' : '../..', import.meta.url);
 const packageFile = (path: string) => readFile(new URL(path, root), 'utf8');
 
+const LISTED_ORDERS = 10;
+
 @Controller()
 @UseGuards(LocalGuard)
 export class PageController {
-  constructor(private readonly feed: DeliveryFeed) {}
+  constructor(
+    private readonly feed: DeliveryFeed,
+    @Inject(OrdersRepository) private readonly orders: CountingOrdersRepository,
+  ) {}
+
+  @Get('demo/orders')
+  latestOrders() {
+    return this.orders.latestIds(LISTED_ORDERS);
+  }
 
   @Sse('demo/events')
   events() {
@@ -34,5 +46,11 @@ export class PageController {
   @Header('Content-Type', 'text/javascript')
   script() {
     return packageFile('dist/web/page.js');
+  }
+
+  @Get('demo/language.js')
+  @Header('Content-Type', 'text/javascript')
+  language() {
+    return packageFile('dist/web/language.js');
   }
 }

@@ -66,6 +66,11 @@ export function ordersSuite(start: (testing: RocketMQTesting) => Promise<OrderSe
     expect(body).toMatchObject({ rocketmq: { status: 'up' }, database: { status: 'up' } });
   });
 
+  it('refuses a blank customer and an empty key', async () => {
+    await place({ ...order, customer: ' ' }).expect(400);
+    await place(order, '').expect(400);
+  });
+
   it('refuses the key of another order', async () => {
     await place(order, 'key-3').expect(201);
     await place({ ...order, quantity: 2 }, 'key-3').expect(409);

@@ -1,5 +1,6 @@
 // Text from the service reaches the page only through `textContent`, so it cannot become markup.
 import type { DeliveryEvent } from '../demo/delivery-event.js';
+import { translate, translatePage } from './language.js';
 
 interface Order {
   readonly id: string;
@@ -9,10 +10,13 @@ interface Order {
   readonly status: string;
   readonly shipping: string | null;
   readonly confirmations: number;
+  readonly createdAt: string;
 }
 
 const ORDERS_MAX = 10;
 const EVENTS_MAX = 100;
+/** For this time after an order has been placed, the same input counts as a repetition of that order. */
+const REPETITION_MS = 1000;
 
 const summaries: Record<string, Partial<Record<DeliveryEvent['result'], string>>> = {
   'OrderConfirmationListener.confirm': { consumed: 'Confirmation handled', duplicate: 'Duplicate suppressed by the unique key (strong)' },
@@ -43,16 +47,16 @@ function find<T extends HTMLElement>(selector: string, parent: ParentNode = docu
   return element;
 }
 
-/** Puts a copy of a template at the top of a list, and drops the oldest item of a full list. */
-function addItem(list: HTMLElement, template: string, lengthMax: number): HTMLElement {
+/** Puts a copy of a template into a list, by default at the top, and drops the last item of a full list. */
+function addItem(list: HTMLElement, template: string, lengthMax: number, index = 0): HTMLElement {
   const item = document.importNode(find('li', find<HTMLTemplateElement>(template).content), true);
-  list.prepend(item);
+  list.insertBefore(item, list.children[index] ?? null);
   list.children[lengthMax]?.remove();
   return item;
 }
 
 function setBadge(badge: HTMLElement, state: string): void {
-  badge.textContent = state;
+  badge.textContent = translate(state);
   badge.dataset.state = state;
 }
 
@@ -64,29 +68,43 @@ async function checked(response: Response): Promise<Response> {
   return response;
 }
 
-async function post(path: string, body: object = {}): Promise<void> {
+async function post(path: string, body = '{}', headers: Record<string, string> = {}): Promise<Response> {
   find('#problem').textContent = '';
-  await checked(await fetch(path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) }));
+  return checked(await fetch(path, { method: 'POST', headers: { 'Content-Type': 'application/json', ...headers }, body }));
 }
 
 function showProblem(error: Error): void {
-  find('#problem').textContent = `The request failed: ${error.message}`;
+  find('#problem').textContent = translate('The request failed: {}', error.message);
 }
 
-async function act(id: string, { name, value: fault }: HTMLButtonElement): Promise<void> {
+async function act(id: string, { name, value: fault }: HTMLButtonElement): Promise<Response> {
   if (name === 'duplicate') return post(`demo/orders/${id}/duplicate`);
   if (fault !== '') await post(`demo/orders/${id}/${name === 'pay' ? 'carrier' : 'provider'}/${fault}`);
-  await post(`orders/${id}/${name}`);
+  return post(`orders/${id}/${name}`);
 }
 
-function addOrder({ id, customer, sku, quantity }: Order): HTMLElement {
-  const card = addItem(find('#orders'), '#order', ORDERS_MAX);
+/** Ignores the second click of a double click, and any click while the request of the button is in flight. */
+function onAction(button: HTMLButtonElement, action: () => Promise<unknown>): void {
+  let isPending = false;
+  button.addEventListener('click', ({ detail: clickCount }) => {
+    if (isPending || clickCount > 1) return;
+    isPending = true;
+    void action()
+      .catch(showProblem)
+      .finally(() => (isPending = false));
+  });
+}
+
+function addOrder({ id, customer, sku, quantity, createdAt }: Order): HTMLElement {
+  const newer = [...find('#orders').querySelectorAll('li')].filter(({ dataset }) => (dataset.createdAt ?? '') > createdAt);
+  const card = addItem(find('#orders'), '#order', ORDERS_MAX, newer.length);
+  card.dataset.createdAt = createdAt;
   card.id = `order-${id}`;
   card.dataset.customer = customer;
-  find('.summary', card).textContent = `${quantity} × ${sku} for ${customer}`;
+  find('.summary', card).textContent = translate('{} × {} for {}', quantity, sku, customer);
   find('.id', card).textContent = shortId(id);
   find<HTMLAnchorElement>('.story', card).href = consoleLink('messages', { story: id });
-  for (const button of card.querySelectorAll('button')) button.addEventListener('click', () => void act(id, button).catch(showProblem));
+  for (const button of card.querySelectorAll('button')) onAction(button, () => act(id, button));
   return card;
 }
 
@@ -113,13 +131,13 @@ async function showOrder(id: string): Promise<void> {
 
 function showEvent({ timeMs, orderId, group, listener, attempt, result, error }: DeliveryEvent): void {
   const item = addItem(find('#events'), '#event', EVENTS_MAX);
-  const summary = summaries[listener]?.[result] ?? listener;
+  const summary = translate(summaries[listener]?.[result] ?? listener);
   find('.summary', item).textContent = error === undefined ? summary : `${summary}: ${error}`;
   setBadge(find('.badge', item), result);
-  find('time', item).textContent = new Date(timeMs).toLocaleTimeString();
+  find('time', item).textContent = new Date(timeMs).toLocaleTimeString(document.documentElement.lang);
   find('.id', item).textContent = shortId(orderId);
-  if (group === undefined) return find('.source', item).replaceChildren('transaction listener');
-  find('.attempt', item).textContent = String(attempt);
+  if (group === undefined) return find('.source', item).replaceChildren(translate('transaction listener'));
+  find('.attempt', item).textContent = translate('attempt {}', String(attempt));
   const link = find<HTMLAnchorElement>('.group', item);
   link.textContent = group;
   link.href = consoleLink(result === 'dead letter' ? 'dead-letters' : 'groups', { group });
@@ -139,13 +157,19 @@ function orderLoader(): (id: string) => void {
   };
 }
 
-function followEvents(): void {
-  const reload = orderLoader();
+/** The service forgets its events when it restarts, but the database keeps the orders. */
+async function showStoredOrders(reload: (id: string) => void): Promise<void> {
+  const response = await checked(await fetch('demo/orders'));
+  for (const id of (await response.json()) as string[]) reload(id);
+}
+
+function followEvents(reload: (id: string) => void): void {
   const source = new EventSource('demo/events');
   source.addEventListener('open', () => {
     // Each connection starts with the latest events.
     find('#events').replaceChildren();
     setBadge(find('#connection'), 'live');
+    showStoredOrders(reload).catch(showProblem);
   });
   source.addEventListener('error', () => setBadge(find('#connection'), 'reconnecting'));
   source.addEventListener('message', ({ data }: MessageEvent<string>) => {
@@ -155,10 +179,33 @@ function followEvents(): void {
   });
 }
 
-const form = find<HTMLFormElement>('form');
-form.addEventListener('submit', (event) => {
-  event.preventDefault();
-  const { customer, sku, quantity } = Object.fromEntries(new FormData(form));
-  post('orders', { customer, sku, quantity: Number(quantity) }).catch(showProblem);
-});
-followEvents();
+/**
+ * Sends one Idempotency-Key for each intended order. A double click, or another attempt after a lost response, repeats the key, so the service places
+ * the order once. The next order begins when the input changes, or shortly after a success.
+ */
+function acceptOrders(form: HTMLFormElement, reload: (id: string) => void): void {
+  const button = find('button', form);
+  let intent: { readonly body: string; readonly key: string } | undefined;
+  const begin = (next: typeof intent) => {
+    intent = next;
+    button.textContent = translate('Place order');
+  };
+  const place = async (body: string) => {
+    const current = intent?.body === body ? intent : { body, key: crypto.randomUUID() };
+    if (current !== intent) begin(current);
+    const response = await post('orders', body, { 'Idempotency-Key': current.key });
+    reload(((await response.json()) as Order).id);
+    if (current === intent) button.textContent = translate('Order placed');
+    setTimeout(() => current === intent && begin(undefined), REPETITION_MS);
+  };
+  form.addEventListener('submit', (event) => {
+    event.preventDefault();
+    const { customer, sku, quantity } = Object.fromEntries(new FormData(form));
+    place(JSON.stringify({ customer, sku, quantity: Number(quantity) })).catch(showProblem);
+  });
+}
+
+translatePage(find('#language'));
+const reloadOrder = orderLoader();
+acceptOrders(find('form'), reloadOrder);
+followEvents(reloadOrder);

@@ -1,4 +1,4 @@
-import { Body, Controller, Get, Headers, HttpCode, Param, Post } from '@nestjs/common';
+import { BadRequestException, Body, Controller, Get, Headers, HttpCode, Param, Post } from '@nestjs/common';
 import { randomUUID } from 'node:crypto';
 import { orderRequest, type OrderRequest } from './order-request.js';
 import { OrdersService } from './orders.service.js';
@@ -10,6 +10,8 @@ export class OrdersController {
 
   @Post()
   place(@Body(new ZodPipe(orderRequest)) request: OrderRequest, @Headers('Idempotency-Key') idempotencyKey?: string) {
+    // All clients that send an empty key would share it, and get each other's orders.
+    if (idempotencyKey === '') throw new BadRequestException('the Idempotency-Key must not be empty');
     return this.orders.place(request, idempotencyKey ?? randomUUID());
   }
 

@@ -92,6 +92,35 @@ describe('the page of the order service', () => {
     await tab.close();
   });
 
+  it('places one order for a double click or a request whose response is lost, and another one for a later click', async () => {
+    const button = page.getByRole('button', { name: 'Place order' });
+    const stored = async () => ((await (await page.request.get(`${page.url()}demo/orders`)).json()) as string[]).length;
+    const before = await stored();
+    await page.getByLabel('Customer').fill('twice');
+    await button.dblclick({ delay: 70 });
+    await page.locator('#orders li', { hasText: 'for twice' }).getByText('confirmed').waitFor();
+    await button.waitFor();
+    expect(await stored()).toBe(before + 1);
+
+    await page.route('**/orders', (route) => route.fetch().then(() => route.abort()), { times: 1 });
+    await button.click();
+    await page.getByRole('alert').getByText('The request failed').waitFor();
+    await Promise.all([page.waitForResponse('**/orders'), button.click()]);
+    expect(await stored()).toBe(before + 2);
+  });
+
+  it('speaks Chinese to a Chinese browser, and switches to English on request', async () => {
+    const tab = await browser.newPage({ locale: 'zh-CN', viewport: { width: 1280, height: 900 } });
+    await tab.goto(page.url());
+    await tab.locator('#orders li', { hasText: '客户：ada' }).getByText('已确认').waitFor();
+    await tab.screenshot({ path: 'artifacts/sample-order/chinese.png' });
+    const texts = await tab.locator('h1, h2, header p, label, button, dl, .story, .badge, #events .summary').allInnerTexts();
+    expect(texts.filter((text) => !/\p{Script=Han}/u.test(text))).toEqual([]);
+    await tab.getByRole('link', { name: 'English' }).click();
+    await tab.getByRole('button', { name: 'Place order' }).waitFor();
+    await tab.close();
+  });
+
   it('keeps what users type as text', async () => {
     const customer = `<img src=x onerror=alert(1)>&?#/${'W'.repeat(60)}`;
     const { card, press, event } = await place(customer);
@@ -146,5 +175,11 @@ describe('the page of the order service', () => {
     await checked(page.getByText('check found the refund'));
     await card.locator('.badge', { hasText: 'refunded' }).waitFor();
     expect(await messages()).toHaveLength(1);
+  });
+
+  it('shows the stored orders after the restart, newest first', async () => {
+    await page.locator('#orders li').nth(7).waitFor();
+    const titles = await page.locator('#orders h3').allInnerTexts();
+    expect([titles.length, titles[0], titles.at(-1)]).toEqual([8, '1 × book for edsger', '1 × book for ada']);
   });
 });
