@@ -97,7 +97,7 @@ export async function onlyCluster(session: Session, advice: string): Promise<str
   const clusters = new Set(brokers.map(({ cluster }) => cluster));
   if (clusters.size > 1) throw new UsageError(`multiple clusters are registered (${[...clusters].join(', ')}): ${advice}`);
   const [{ cluster: running }] = brokers;
-  const { stopped } = await session.admin.cluster.scope();
+  const { stopped } = await findListedScope(session, {});
   for (const other of new Set(stopped.map(({ cluster }) => cluster)))
     if (other !== running) session.output.note(`cluster ${other} is not running, so the command applies only to ${running}`);
   return running;
