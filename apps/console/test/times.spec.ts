@@ -1,4 +1,4 @@
-import { parseTime, printTime } from '../web/src/i18n/times.js';
+import { parseDuration, parseTime, printTime } from '../web/src/i18n/times.js';
 
 const instant = Date.UTC(2026, 2, 1, 8, 30, 15, 250);
 
@@ -16,4 +16,22 @@ it.each([
 
 it.each(['', '03/01/2026', '2026-02-30', '2026-03-01 25:00', '1772353815'])('refuses the time "%s"', (text) =>
   expect(parseTime(text)).toBeUndefined(),
+);
+
+it('reads a date as the end of its day if it ends a range', () => {
+  expect(parseTime('２０２６－０３－０１', 'end')).toBe(new Date(2026, 2, 2).getTime() - 1);
+  expect(parseTime('2026-03-01 08:30', 'end')).toBe(new Date(2026, 2, 1, 8, 30).getTime());
+});
+
+it.each([
+  ['30', 30_000],
+  ['３０', 30_000],
+  ['30m', 1_800_000],
+  [' 1H 30 min ', 5_400_000],
+  ['1.5h', 5_400_000],
+  ['2天30分钟', 174_600_000],
+])('reads the duration "%s"', (text, ms) => expect(parseDuration(text)).toBe(ms));
+
+it.each(['', 'soon', '-5', '1h30', '3 months', '1,5h', '1.2.3'])('refuses the duration "%s"', (text) =>
+  expect(parseDuration(text)).toBeUndefined(),
 );

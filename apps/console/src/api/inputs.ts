@@ -43,6 +43,8 @@ const letterSelection = letterFilter.extend({
     .optional(),
 });
 const paging = { limit: integer(1, 500).default(50), cursor: z.string().max(12_000).optional() };
+/** Marks as text the numbers that a spreadsheet would round or shorten. */
+const csvFormat = { spreadsheet: filter.shape.ignoreCase };
 const outboxSelection = topic.extend({ ids: z.array(z.guid()).min(1).max(100) });
 
 const userSettings = user.extend({
@@ -85,7 +87,7 @@ export const inputs = {
   'POST group/unblock': group.extend({ messageId: text, offsetMessageId: message.shape.offsetMessageId }),
 
   'GET messages': filter.extend({ topic: topicName, ...paging }),
-  'GET messages.csv': filter.extend({ topic: topicName }),
+  'GET messages.csv': filter.extend({ topic: topicName, ...csvFormat }),
   /** In all topics of applications, and in their dead letters. */
   'GET messages/find': z.strictObject({ idOrKey: text }),
   /** `handledAt` is an additional time after which to look for effects, on brokers that do not index them. */
@@ -108,7 +110,7 @@ export const inputs = {
   'GET retries': z.strictObject({ group: name, topic: topicName }).partial(),
   'GET dead-letter-groups': none,
   'GET dead-letters': letterFilter.extend({ ...letterState, ...paging }),
-  'GET dead-letters.csv': letterFilter.extend(letterState),
+  'GET dead-letters.csv': letterFilter.extend({ ...letterState, ...csvFormat }),
   'GET dead-letters/reasons': group.extend(letterState),
   'POST dead-letters/dismiss': letterSelection,
   'POST dead-letters/restore': letterSelection,

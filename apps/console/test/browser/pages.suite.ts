@@ -353,7 +353,7 @@ export function pagesSuite(server: ClusterKind): void {
       await traffic.send('reminders', ['in-two-hours'], { delayTimeLevel: 18 });
       await viewer.open('messages?topic=reminders');
       await viewer.click('Send message');
-      await viewer.submit({ Body: 'wake up', Keys: 'in-one-hour', 'Delay in seconds': '3600' });
+      await viewer.submit({ Body: 'wake up', Keys: 'in-one-hour', Delay: '60m' });
 
       await viewer.open('waiting');
       await viewer.rows('Delayed messages', 'in-two-hours').waitFor();

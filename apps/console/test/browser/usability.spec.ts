@@ -158,6 +158,34 @@ describe('the page of the console', () => {
     ]);
   });
 
+  it('shows the key and the body of each message within the width of a phone', async () => {
+    await start({}, { viewport: { width: 390, height: 844 } });
+    for (const view of ['messages?topic=orders', 'messages?find=order-1']) {
+      await viewer.open(view);
+      const row = viewer.rows('Messages', 'order-1').first();
+      for (const part of [row.getByText('order-1', { exact: true }), row.getByText('{"id":"order-1"}')]) {
+        const { x, width } = (await part.boundingBox())!;
+        expect(x + width).toBeLessThanOrEqual(390);
+      }
+      await viewer.screenshot(`phone/${fileName(view)}`);
+    }
+  });
+
+  it('finds a pasted key within one day, and exports numeric keys as text', async () => {
+    await traffic.createTopic('parcels');
+    await traffic.send('parcels', ['1874512345678901249', '000123', '42']);
+    const { storeTimestamp } = (await traffic.admin.messages.browse('parcels')).items.at(-1)!;
+    const day = new Date(storeTimestamp).toISOString().slice(0, 10);
+    const { url } = await start({}, { timezoneId: 'UTC' });
+    await viewer.open('messages?topic=parcels');
+    const csv = String(await viewer.download('Export CSV'));
+    for (const cell of ["'1874512345678901249", "'000123", '42']) expect(csv).toContain(`,"${cell}",`);
+    expect(await (await fetch(`${url}api/messages.csv?topic=parcels`)).text()).toContain(',"000123",');
+    await viewer.fill({ Key: '1874512345678901249 ', From: day, Until: day });
+    await viewer.click('Search');
+    await viewer.seesColumn('Messages', 'Keys', ['1874512345678901249']);
+  });
+
   it('adds the final slash behind a proxy that maps its path, and offers no setting that the broker would refuse', async () => {
     const mounted = createConsole({ connection: { namesrvAddr: cluster.nameServers }, guarded: true, webRoot });
     const proxy = createServer((request, response) => {

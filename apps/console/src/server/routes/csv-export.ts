@@ -35,18 +35,24 @@ const lines = (rows: unknown[][]): string =>
     cast: { string: (text) => (/^\s+[=+@-]/.test(text) ? `'${text}` : text) },
   });
 
+/** A spreadsheet reads these as numbers, even in quotes, and then drops leading zeros and shows or keeps only the first digits. */
+const FRAGILE_NUMBER = /^(\d{12,}|0\d+|\d+e\d+)$/i;
+
+const asText = (cell: string | number | undefined) => (typeof cell === 'string' && FRAGILE_NUMBER.test(cell) ? `'${cell}` : cell);
+
 /** The newest results of a search. Fails when a broker does, because the file would look complete. Last rows say what else is missing. */
 export async function exportCsv<T>(
   { brokers }: ClusterView,
   columns: Columns<T>,
   search: (page: { limit: number; cursor?: string }) => Promise<Found<T>>,
+  isForSpreadsheet = false,
 ): Promise<string> {
   // Excel needs the byte order mark to read UTF-8.
   let csv = `\uFEFF${lines([Object.keys(columns)])}`;
   let cursor: string | undefined;
   for (let page = 0; page < PAGES_MAX && csv.length < LENGTH_MAX; page++) {
     const found: Found<T> = complete(await search({ limit: PAGE_ROWS, cursor }));
-    csv += lines(found.items.map((item) => Object.values(columns).map((cell) => cell(item))));
+    csv += lines(found.items.map((item) => Object.values(columns).map((cell) => (isForSpreadsheet ? asText(cell(item)) : cell(item)))));
     cursor = found.cursor;
     if (cursor === undefined) break;
   }

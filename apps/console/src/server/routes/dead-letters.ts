@@ -68,7 +68,8 @@ export const deadLetterHandlers = {
 
   'GET dead-letters': async (query, view) => pageOf(await search(view, query), rowOf),
 
-  'GET dead-letters.csv': (query, view) => exportCsv(view, columns(), (page) => search(view, { ...query, ...page })),
+  'GET dead-letters.csv': ({ spreadsheet, ...query }, view) =>
+    exportCsv(view, columns(), (page) => search(view, { ...query, ...page }), spreadsheet),
 
   'GET resends': (_, { resends }) => ({ jobs: resends.list() }),
 

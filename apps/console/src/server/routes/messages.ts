@@ -109,11 +109,12 @@ async function sendMessage(view: ClusterView, { tag, preferredQueue, ...message 
 export const messageHandlers = {
   'GET messages': async (query, view) => pageOf(await search(view, query), messageRow),
 
-  'GET messages.csv': (query, view) =>
+  'GET messages.csv': ({ spreadsheet, ...query }, view) =>
     exportCsv(
       view,
       messageColumns((message: ReceivedMessage) => message),
       (page) => search(view, { ...query, ...page }),
+      spreadsheet,
     ),
 
   async 'GET messages/find'({ idOrKey }, view) {

@@ -1,6 +1,6 @@
 import { Form, Input, InputNumber, type InputNumberProps, Radio } from 'antd';
 import { useI18n } from '../i18n/index.js';
-import { parseTime, printTime, timePlaceholder } from '../i18n/times.js';
+import { parseDuration, parseTime, printTime, timePlaceholder } from '../i18n/times.js';
 
 interface FieldProps {
   readonly name: string;
@@ -44,13 +44,13 @@ export const ChoiceField = ({ choices, ...props }: FieldProps & { choices: Reado
 );
 
 /** A native date field would use the format of the browser's language, and would not accept a time that was copied from a table. */
-export function TimeField(props: FieldProps) {
+export function TimeField({ edge, ...props }: FieldProps & { edge?: 'start' | 'end' }) {
   const { t } = useI18n();
   const form = Form.useFormInstance();
   const item = itemOf(props);
   const validator = (_: unknown, text?: string) =>
     text && parseTime(text) === undefined ? Promise.reject(new Error(t.common.timeExpected(printTime(Date.now())))) : Promise.resolve();
-  const showAsUnderstood = (text: string) => form.setFieldValue(props.name, toLocalTime(parseTime(text)) ?? text);
+  const showAsUnderstood = (text: string) => form.setFieldValue(props.name, toLocalTime(parseTime(text, edge)) ?? text);
   return (
     <Form.Item {...item} rules={[...item.rules, { validator, validateTrigger: [] }]}>
       <Input
@@ -59,6 +59,19 @@ export function TimeField(props: FieldProps) {
         placeholder={timePlaceholder()}
         onBlur={({ target }) => showAsUnderstood(target.value)}
       />
+    </Form.Item>
+  );
+}
+
+/** Its value is the text, which `parseDuration` reads. */
+export function DurationField(props: FieldProps) {
+  const { t } = useI18n();
+  const item = itemOf(props);
+  const validator = (_: unknown, text?: string) =>
+    text?.trim() && parseDuration(text) === undefined ? Promise.reject(new Error(t.common.durationExpected)) : Promise.resolve();
+  return (
+    <Form.Item {...item} rules={[...item.rules, { validator, validateTrigger: [] }]}>
+      <Input autoComplete="off" placeholder="30s, 5m, 1h30m" />
     </Form.Item>
   );
 }

@@ -31,7 +31,9 @@ export function MessageFilter({ filter, refresh }: { filter: Filter; refresh: ()
 
   const search = (values: Filter) => {
     const before = location.hash;
-    update({ ...values, id: values.id?.trim(), begin: parseTime(values.begin), end: endOfSecond(parseTime(values.end)) });
+    // A pasted value often has a space at one end. Only in the text of a body can that be intended.
+    const names = { key: values.key?.trim(), id: values.id?.trim(), tag: values.tag?.trim(), reason: values.reason?.trim() };
+    update({ ...values, ...names, begin: parseTime(values.begin), end: endOfSecond(parseTime(values.end, 'end')) });
     if (location.hash === before) refresh();
   };
   const clear = () => {
@@ -45,7 +47,7 @@ export function MessageFilter({ filter, refresh }: { filter: Filter; refresh: ()
           (name) => name in filter && <TextField key={name} name={name} label={t.filter[name]} />,
         )}
         <TimeField name="begin" label={t.filter.begin} />
-        <TimeField name="end" label={t.filter.end} />
+        <TimeField name="end" label={t.filter.end} edge="end" />
         <div className="toolbar">
           <Button type="primary" htmlType="submit">
             {t.common.search}

@@ -59,7 +59,7 @@ export function MessageSearch({ route, source, filter, label, empty, columns, co
       <Checkbox checked={isFollowing} onChange={({ target }) => setFollowing(target.checked)}>
         {t.messages.follow}
       </Checkbox>
-      <Button size="small" href={urlOf(`${route}.csv`, input)} download>
+      <Button size="small" href={urlOf(`${route}.csv`, { ...input, spreadsheet: true })} download>
         {t.messages.exportCsv}
       </Button>
     </>

@@ -1,16 +1,17 @@
 import { App, Button, Form, Input } from 'antd';
 import { ActionDialog } from '../components/action-dialog.js';
-import { IntegerField, splitList, TextField } from '../components/fields.js';
+import { DurationField, splitList, TextField } from '../components/fields.js';
 import { call } from '../api/call.js';
 import type { Input as ApiInput } from '../api/contract.js';
 import { polling, useApi } from '../api/queries.js';
 import { useI18n } from '../i18n/index.js';
+import { parseDuration } from '../i18n/times.js';
 
 interface MessageValues {
   readonly body: string;
   readonly tag?: string;
   readonly keys?: string;
-  readonly delaySeconds?: number;
+  readonly delay?: string;
   readonly headers?: readonly { name: string; value: string }[];
 }
 
@@ -53,7 +54,7 @@ export function SendMessage({ topic, original, preferredQueue }: SendMessageProp
   const { message } = App.useApp();
   const { kind, brokers = [] } = useApi('GET topic', { topic }, polling.never).data ?? {};
   if (kind === 'system' || (brokers.length > 0 && !brokers.some(({ perm }) => perm & permWrite))) return null;
-  const send = async ({ body, tag, keys, delaySeconds, headers = [] }: MessageValues) => {
+  const send = async ({ body, tag, keys, delay, headers = [] }: MessageValues) => {
     const properties = Object.fromEntries(headers.map(({ name, value }) => [name, value]));
     const { status } = await call('POST message', {
       topic,
@@ -62,7 +63,7 @@ export function SendMessage({ topic, original, preferredQueue }: SendMessageProp
       keys: splitList(keys),
       properties,
       preferredQueue,
-      delayMs: delaySeconds && delaySeconds * 1000,
+      delayMs: parseDuration(delay) || undefined,
     });
     if (status !== 'SEND_OK') void message.warning(t.messages.notDurable(status));
   };
@@ -82,7 +83,7 @@ export function SendMessage({ topic, original, preferredQueue }: SendMessageProp
       <div className="fields">
         <TextField name="tag" label={t.messages.tag} />
         <TextField name="keys" label={t.messages.keys} />
-        <IntegerField name="delaySeconds" label={t.messages.delaySeconds} />
+        <DurationField name="delay" label={t.messages.delay} />
       </div>
       <HeaderFields />
     </ActionDialog>

@@ -2,6 +2,7 @@ import { useColumns } from '../../components/columns.js';
 import { type Column, DataTable } from '../../components/data-table.js';
 import { Page, Panel } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
+import { cardHeight, FailureCard, useIsNarrow } from '../../components/narrow.js';
 import { SearchTable } from '../../components/search-table.js';
 import { Badge, Notice } from '../../components/status.js';
 import type { MessageRow, TopicRow } from '../../api/contract.js';
@@ -39,6 +40,20 @@ function TopicChoice() {
   );
 }
 
+/** A phone has no room for columns, so it shows each message as a card with its keys and body. */
+function useListColumns(columns: Column<MessageRow>[], topic?: Column<MessageRow>): Column<MessageRow>[] {
+  const { stored, tag, body } = useMessageColumns();
+  const card = (row: MessageRow) => (
+    <FailureCard
+      subject={row.keys.join(' ') || row.messageId}
+      actions={topic?.render?.(row) ?? tag.render(row)}
+      reason={body.render(row)}
+      details={stored.render(row)}
+    />
+  );
+  return useIsNarrow() ? [{ ...stored, width: undefined, height: cardHeight, render: card }] : columns;
+}
+
 function Found({ idOrKey }: { idOrKey: string }) {
   const { t, format } = useI18n();
   const query = useApi('GET messages/find', { idOrKey }, polling.never);
@@ -59,6 +74,7 @@ function Found({ idOrKey }: { idOrKey: string }) {
       );
     },
   };
+  const columns = useListColumns([stored, where, tag, keys, body], where);
   return (
     <>
       <Panel>
@@ -66,13 +82,7 @@ function Found({ idOrKey }: { idOrKey: string }) {
           {({ messages, skippedTopics }) => (
             <>
               {skippedTopics > 0 && <Notice tone="warning" title={t.messages.skippedTopics(format.number(skippedTopics))} />}
-              <DataTable
-                label={t.pages.messages}
-                rows={messages}
-                columns={[stored, where, tag, keys, body]}
-                rowKey={messageKey}
-                empty={t.messages.notFound}
-              />
+              <DataTable label={t.pages.messages} rows={messages} columns={columns} rowKey={messageKey} empty={t.messages.notFound} />
             </>
           )}
         </Loaded>
@@ -87,6 +97,7 @@ export default function MessagesPage() {
   const { topic, find, story } = useRoute().params;
   const filter = useFilter();
   const { stored, tag, keys, body, size } = useMessageColumns();
+  const columns = useListColumns([stored, tag, keys, body, size]);
   const actions = (
     <>
       <TopicSelect placeholder={t.messages.chooseTopic} />
@@ -102,7 +113,7 @@ export default function MessagesPage() {
           filter={filter}
           label={t.pages.messages}
           empty={t.messages.empty}
-          columns={() => [stored, tag, keys, body, size]}
+          columns={() => columns}
         />
       ) : find ? (
         <Found idOrKey={find} />
