@@ -1,3 +1,4 @@
+import { isGeneratorFunction } from 'node:util/types';
 import { Logger } from '@nestjs/common';
 import { currentDelivery } from './delivery-scope.js';
 
@@ -15,4 +16,19 @@ export function distinctWarnings(context: string): (text: string) => void {
 export function listenerWarnings(context: string): (text: string) => void {
   const warn = distinctWarnings(context);
   return (text) => warn(`${currentDelivery()?.getListener() ?? 'the application'} ${text}`);
+}
+
+const GENERATOR = 'nest-rocketmq:generator';
+
+/** Stores the fact as metadata, which the wrappers of the method inherit. */
+export function markIfGenerator(method: object): void {
+  if (isGeneratorFunction(method)) Reflect.defineMetadata(GENERATOR, true, method);
+}
+
+/** Calling a generator function runs none of its code, and nothing iterates over the result of a listener. */
+export function warnAboutGenerator(name: string, method: object | undefined): void {
+  if (typeof method !== 'function' || !(isGeneratorFunction(method) || Reflect.hasMetadata(GENERATOR, method))) return;
+  new Logger(name).warn(
+    `${name} is a generator, so its messages are consumed although its body never runs: make it an async method, or return an Observable`,
+  );
 }

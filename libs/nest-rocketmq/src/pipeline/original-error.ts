@@ -6,6 +6,7 @@ import type { CallState } from '../listener/call-state.js';
 import { exceptionOf, isOutcome, outcomeIn } from '../listener/outcome.js';
 import { isRocketMQContext, type RocketMQContext } from '../listener/rocketmq.context.js';
 import { currentDelivery, inDelivery } from '../listener/delivery-scope.js';
+import { markIfGenerator } from '../listener/listener-warnings.js';
 import { isTestDouble } from '../listener/listener.metadata.js';
 import { warnAboutMissingModule } from '../listener/missing-module.js';
 import { whenStream } from './delivery-end.js';
@@ -107,6 +108,7 @@ const RecordEntry: MethodDecorator = (_target, propertyKey, descriptor) => {
     if (onStream !== undefined) whenStream(result, onStream);
     return result;
   };
+  markIfGenerator(original);
   copyMetadata(original, recording);
   Object.defineProperty(recording, 'name', { value: String(propertyKey) });
   Object.defineProperty(recording, 'length', { value: original.length });

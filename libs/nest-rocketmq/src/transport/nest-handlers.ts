@@ -1,5 +1,6 @@
 import { SetMetadata } from '@nestjs/common';
 import { MetadataScanner, type DiscoveryService } from '@nestjs/core';
+import type { Wrapper } from '../pipeline/message-scope.js';
 import { KeepOriginalErrorAtStart } from '../pipeline/original-error.js';
 import type { DeclaredListener, MethodRef, RocketMQListenerOptions } from '../listener/listener-options.js';
 import { LISTENER_EXTRAS, PATTERN_EXTRAS, PATTERNS } from '../listener/listener.metadata.js';
@@ -66,15 +67,24 @@ export interface NestHandler {
 
 /** All controller methods with one of Nest's decorators. */
 export const nestHandlers = (discovery: Pick<DiscoveryService, 'getControllers'>): readonly NestHandler[] =>
-  controllerHandlers(discovery).filter(({ extras }) => !(LISTENER_EXTRAS in extras));
+  handlersOf(discovery.getControllers()).filter(hasNestDecorator);
+
+const hasNestDecorator = ({ extras }: NestHandler): boolean => !(LISTENER_EXTRAS in extras);
+
+/** The methods with one of Nest's decorators that only providers have. A class may be both a provider and a controller, or the base of one. */
+export function handlersOnProviders(discovery: DiscoveryService): readonly NestHandler[] {
+  const served = new Set(nestHandlers(discovery).map(({ extras }) => extras));
+  const classes = discovery.getProviders().filter(({ isNotMetatype }) => !isNotMetatype);
+  return handlersOf(classes).filter((handler) => hasNestDecorator(handler) && !served.has(handler.extras));
+}
 
 /** The listeners that controllers declare with the decorators of this package. */
 export const controllerDeclarations = (discovery: DiscoveryService): DeclaredListener[] =>
-  controllerHandlers(discovery).flatMap(({ extras }) => (Reflect.get(extras, LISTENER_EXTRAS) as DeclaredListener | undefined) ?? []);
+  handlersOf(discovery.getControllers()).flatMap(({ extras }) => (Reflect.get(extras, LISTENER_EXTRAS) as DeclaredListener | undefined) ?? []);
 
-function controllerHandlers(discovery: Pick<DiscoveryService, 'getControllers'>): readonly NestHandler[] {
+function handlersOf(wrappers: readonly Wrapper[]): readonly NestHandler[] {
   const scanner = new MetadataScanner();
-  return discovery.getControllers().flatMap(({ name: className, metatype }) => {
+  return wrappers.flatMap(({ metatype }) => {
     const prototype = typeof metatype === 'function' ? (metatype.prototype as Record<string, object> | undefined) : undefined;
     if (prototype === undefined) return [];
     return scanner.getAllMethodNames(prototype).flatMap((methodName) => {
@@ -83,7 +93,7 @@ function controllerHandlers(discovery: Pick<DiscoveryService, 'getControllers'>)
       const extras = (Reflect.getMetadata(PATTERN_EXTRAS, method) ?? {}) as RocketMQPatternExtras;
       if (patterns === undefined) return [];
       const transport: unknown = Reflect.getMetadata(TRANSPORT, method);
-      return [{ name: `${className}.${methodName}`, prototype, methodName, method, patterns, transport, extras }];
+      return [{ name: `${metatype?.name}.${methodName}`, prototype, methodName, method, patterns, transport, extras }];
     });
   });
 }
