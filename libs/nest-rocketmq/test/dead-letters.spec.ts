@@ -127,6 +127,28 @@ describe('dead letters of an application', () => {
     await app.close();
   });
 
+  it('are read by the codec of the listener for their tag', async () => {
+    await cluster.createTopic('tagged', 1);
+    const options = { topic: 'tagged', group: 'tagged', consumeFrom: 'first' } as const;
+    @Injectable()
+    class Tagged {
+      @RocketMQListener({ ...options, selector: { tag: 'scanned' }, codec: rawCodec })
+      scanned() {
+        return Reject();
+      }
+      @RocketMQListener({ ...options, selector: { tag: 'placed || paid' } })
+      placed() {
+        return Reject();
+      }
+    }
+    const app = await cluster.application([Tagged]);
+    for (const tags of ['scanned', 'paid']) await cluster.send('tagged', ['5'], { tags });
+    const peek = async () => (await app.get(RocketMQDeadLetters).peek('tagged')).letters;
+    const letters = await eventually('both dead', peek, ({ length }) => length === 2);
+    expect(Object.fromEntries(letters.map(({ tag, payload }) => [tag, payload]))).toEqual({ scanned: Buffer.from('5'), paid: 5 });
+    await app.close();
+  });
+
   it('reach a listener with a typed topic only when they were sent to that topic and tag', async () => {
     const topics = defineTopics({
       placed: { topic: 'typed-orders', tag: 'placed', payload: payloadOf<Buffer>(), codec: rawCodec },

@@ -98,6 +98,11 @@ class PatternDispatcher implements ListenerEndpoint {
     for (const { endpoint } of this.routes) await endpoint.prepare?.(all);
   }
 
+  handlerOf(message: ReceivedMessage): ListenerEndpoint | undefined {
+    const ranks = this.routes.map((route) => rankOf(route, message));
+    return this.handlers.find((_, at) => ranks[at] !== Rank.none && ranks[at] === Math.max(...ranks));
+  }
+
   async handleOne(message: ReceivedMessage, call: EndpointCall, redelivery?: RedeliveryRule): Promise<ConsumeResult> {
     const [result] = await this.handle([message], call, redelivery);
     return result;
