@@ -166,7 +166,7 @@ export class RocketMQListenerRegistry {
       settings.broadcasting
         ? topics.map((topic) => runner.ownLag(topic))
         : [
-            ...[...topics, ...retries].map((topic) => groups.lag(group, topic)),
+            ...[...topics, ...retries].map((topic) => groups.lagInTopic(group, topic)),
             ...poppedRetries.map((topic) => groups.retryLag(group, topic).catch(zeroWhenDenied)),
           ],
     );

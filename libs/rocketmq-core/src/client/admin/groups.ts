@@ -278,14 +278,17 @@ export class GroupAdmin {
     const unknown = new UnknownNames(this.call, this);
     // Programs ask for the lag before the first message has created the topic, so an unknown name is not an error.
     const warn = (lookUp: () => Promise<CallRefused | undefined>) => this.call.absences?.unknownName(lookUp);
-    if (topic === undefined) {
-      const rows = await this.rowsOf(group, limits);
-      if (rows.length === 0) await warn(() => unknown.checkGroup(group, limits));
-      return sum(lagsOf(rows));
-    }
+    if (topic !== undefined) return this.lagInTopic(group, topic, limits, () => warn(() => unknown.checkTopic(group, topic, limits)));
+    const rows = await this.rowsOf(group, limits);
+    if (rows.length === 0) await warn(() => unknown.checkGroup(group, limits));
+    return sum(lagsOf(rows));
+  }
+
+  /** As `lag`, but without the check for a mistyped name, which a framework does not need for its own listeners. @internal */
+  async lagInTopic(group: string, topic: string, limits: AdminCallLimits = {}, onMissing?: () => unknown): Promise<number> {
     const addresses = await this.topics.brokersOf(topic, limits);
     if (addresses.length === 0 && !isRetryTopic(topic)) (await this.call.topicScope({ topic }, limits)).assertPresent();
-    if (addresses.length === 0) await warn(() => unknown.checkTopic(group, topic, limits));
+    if (addresses.length === 0) await onMissing?.();
     const lags = await this.rowsIn(addresses, { consumerGroup: group, topic }, limits).then(lagsOf, (error: unknown) => {
       if (isNoPermission(error) || (isCallRefused(error) && error.responseCode === ResponseCode.REQUEST_CODE_NOT_SUPPORTED)) return [];
       throw error;
