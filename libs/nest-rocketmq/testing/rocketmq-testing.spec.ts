@@ -3,6 +3,7 @@ import { Injectable, Logger, Module, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Ctx, Payload } from '@nestjs/microservices';
 import type { CredentialsSource } from 'rocketmq-core/client';
+import { eventually } from 'rocketmq-core/testing';
 import {
   RocketMQConnection,
   RocketMQContext,
@@ -28,6 +29,29 @@ async function running(testing: RocketMQTesting | undefined, ...providers: Type[
 describe('RocketMQTestingModule', () => {
   beforeAll(() => {
     Logger.overrideLogger(false);
+  });
+
+  it('does not let a broadcasting listener continue at the offsets of an earlier test broker', async () => {
+    const seen: number[] = [];
+    @Injectable()
+    class Cache {
+      @RocketMQListener({ topic: 'orders', group: 'cache', broadcasting: true, ...from })
+      drop(round: number) {
+        seen.push(round);
+      }
+    }
+    for (const round of [1, 2]) {
+      const { app, template, testing } = await running(undefined, Cache);
+      await template.send('orders', round, { shardingKey: 'one' });
+      await testing.drain();
+      await eventually(
+        'the broadcast',
+        () => Promise.resolve(seen.length),
+        (length) => length === round,
+      );
+      await app.close();
+    }
+    expect(seen).toEqual([1, 2]);
   });
 
   it('shows what was published, waits for it, and tells when all is consumed', async () => {
