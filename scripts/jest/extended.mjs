@@ -11,6 +11,7 @@ const specsByFolder = {
     'contract/transports',
     'load-balancing',
     'long-advance',
+    'observe',
     'permissions',
     'poison',
     'recipes',

@@ -10,6 +10,7 @@ import {
   OrderlyListener,
   rawCodec,
   RocketMQListener,
+  type DeliveryReport,
   type RocketMQContext,
 } from '../src/index.js';
 import { Arrivals, Cluster } from './listening.js';
@@ -77,27 +78,39 @@ describe('an ordered listener that exceeds consumeTimeoutMs', () => {
   });
 });
 
-describe('a listener that returns because its consumer has taken the message back', () => {
+describe('a listener whose consumer has taken the message back', () => {
   const apps = new PatternApps();
 
-  it('gets the message again, and causes no warning', async () => {
-    const calls = new Arrivals<string>();
+  let count = 0;
+  const waitOnSignal = (context: RocketMQContext) => once(new EventTarget(), 'never', { signal: context.getSignal() });
+
+  it.each<[string, Case]>([
+    ['returns', { first: untilStopped }],
+    ['throws the reason of its signal', { first: rethrow }],
+    ["throws Node's AbortError", { first: waitOnSignal }],
+    ['is idempotent', { first: untilStopped, decorate: Idempotent({ store: new MemoryIdempotencyStore() }) }],
+  ])('gets the message again, and causes no warning or error if it %s', async (_, { first, decorate = () => undefined }) => {
+    const topic = `withdrawn-${(count += 1)}`;
+    const [calls, reports] = [new Arrivals<string>(), new Arrivals<DeliveryReport>()];
     @Injectable()
     class Listener {
-      @RocketMQListener({ topic: 'withdrawn', group: 'withdrawn', consumeFrom: 'first' })
+      @decorate
+      @RocketMQListener({ topic, group: topic, consumeFrom: 'first' })
       take(@Ctx() context: RocketMQContext) {
         calls.add(context.getMessage().messageId);
-        return untilStopped(context);
+        return calls.items.length === 1 ? first(context) : undefined;
       }
     }
-    await apps.testing.createTopic('withdrawn', 1);
-    const start = () => apps.started({ providers: [Listener] }, { defaults: '0.6', drainTimeoutMs: 0 });
+    await apps.testing.createTopic(topic, 1);
+    const observers = [{ ended: (report: DeliveryReport) => reports.add(report) }];
+    const start = () => apps.started({ providers: [Listener] }, { defaults: '0.6', drainTimeoutMs: 0, observers });
     const { app, template } = await start();
-    const { messageId } = await template.send('withdrawn', 1);
+    const { messageId } = await template.send(topic, 1);
     await calls.atLeast(1);
     await app.close();
     await start();
     expect(await calls.atLeast(2)).toEqual([messageId, messageId]);
+    expect((await reports.atLeast(1))[0]).toMatchObject({ end: 'returned Retry', fate: 'retry', error: undefined });
     expect(apps.warnings).toEqual([]);
   });
 });

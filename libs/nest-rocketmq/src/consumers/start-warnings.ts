@@ -1,5 +1,5 @@
 import { ValidationPipe } from '@nestjs/common';
-import { enhancerKeys } from '../pipeline/original-error.js';
+import { enhancerKeys } from '../pipeline/method-recorder.js';
 import { PARAM_METADATA, PAYLOAD } from '../pipeline/message-params.js';
 import { isMarkedIdempotent } from '../idempotency/idempotent-call.js';
 import type { DeclaredListener } from '../listener/listener-options.js';

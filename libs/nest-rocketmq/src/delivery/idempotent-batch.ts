@@ -9,8 +9,7 @@ import { KeyedCall, NotHandled } from '../idempotency/keyed-call.js';
 import type { EndpointCall } from '../listener/listener-endpoint.js';
 import { Ack, isOutcome, Retry, type Outcome } from '../listener/outcome.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
-import { batchOutcomes } from '../pipeline/delivery-end.js';
-import { threw, type HandlerResult } from '../pipeline/handler-result.js';
+import { batchOutcomes, resultOf, type CallResult } from '../pipeline/call-result.js';
 import { type CallSignal, signalOf } from './call-signal.js';
 import type { DeliveryResult } from './delivery-result.js';
 
@@ -26,7 +25,7 @@ export interface BatchParts {
   /** Calls the handler and awaits its end. */
   invoke(payloads: readonly unknown[], context: RocketMQContext): Promise<unknown>;
   /** Decides and logs what becomes of the messages of the context. */
-  decide(context: RocketMQContext, result: HandlerResult): readonly DeliveryResult[];
+  decide(context: RocketMQContext, result: CallResult): readonly DeliveryResult[];
   warn(text: string, error: string): void;
 }
 
@@ -260,7 +259,7 @@ export class IdempotentBatch {
 
   private afterFailure(call: HandlerCall, error: unknown): void {
     const { items, context, keyed } = call;
-    const result = error instanceof NotHandled ? keyed.result : threw(context.callState, error);
+    const result = error instanceof NotHandled ? keyed.result : resultOf(context.callState, { error });
     // Without a transaction, the late call keeps its keys until it ends, so the messages cannot be handled again at once.
     const holdsKeys = error instanceof HandlerTimeoutError && context.callState.transaction === undefined && !this.parts.orderly;
     if (items.length === 1 || holdsKeys) return this.decide(items, context, result);
@@ -279,13 +278,13 @@ export class IdempotentBatch {
     for (const [at, item] of items.entries()) item.result = this.putBack(item, this.parts.orderly || outcomes[at]?.kind !== 'ack');
   }
 
-  private decide(items: readonly Item[], context: RocketMQContext, result: HandlerResult): void {
+  private decide(items: readonly Item[], context: RocketMQContext, result: CallResult): void {
     const results = this.parts.decide(context, result);
     for (const [at, item] of items.entries()) item.result = results[at];
   }
 
   private fail(items: readonly Item[], context: RocketMQContext, error: unknown): void {
-    this.decide(items, context, threw(context.callState, error));
+    this.decide(items, context, resultOf(context.callState, { error }));
   }
 
   private putBack({ message }: Item, isSuspect: boolean): DeliveryResult {

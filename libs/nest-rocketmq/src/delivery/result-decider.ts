@@ -2,25 +2,19 @@ import { Logger } from '@nestjs/common';
 import { attemptOf, expectsReply, isOperationFailed, type ConsumeResult, type ReceivedMessage } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { asError, errorText } from '../errors.js';
-import { apparentFailure } from '../listener/apparent-failure.js';
+import { ApparentFailures } from '../listener/apparent-failure.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
-import type { DeliveryEnd, Fate, RequestEnd } from '../listener/outcome-table.js';
-import { Ack, isLeaseWait, isOutcome, type Outcome, Retry } from '../listener/outcome.js';
+import { outcomeTable, type DeliveryEnd, type RequestEnd } from '../listener/outcome-table.js';
+import { Ack, isLeaseWait, isOutcome, type Outcome, outcomeIn, Retry } from '../listener/outcome.js';
 import { decideFailure, outageIn } from '../listener/retry-policy.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
-import { batchOutcomes, failureEnd } from '../pipeline/delivery-end.js';
-import { threw, type HandlerResult, type ReturnedResult } from '../pipeline/handler-result.js';
+import { batchOutcomes, resultOf, type CallResult, type ReturnedResult, type ThrownResult } from '../pipeline/call-result.js';
 import type { DeliveryResult } from './delivery-result.js';
 import { failureHint } from './failure-hint.js';
 import { FailureLog, type Consequence } from './failure-log.js';
 import { shownError, withQueryCause } from '../query-errors.js';
 
-const fateOf: Readonly<Record<Outcome['kind'], Fate>> = { ack: 'consumed', retry: 'retry', reject: 'dead letter' };
-const endOf: Readonly<Record<Outcome['kind'], DeliveryEnd>> = {
-  ack: 'returned Ack',
-  retry: 'returned Retry',
-  reject: 'returned Reject',
-};
+const endOf = { ack: 'returned Ack', retry: 'returned Retry', reject: 'returned Reject' } as const;
 
 const LEASE_WAIT =
   'a message is waiting, because another call has leased its idempotency key. If the process of that call has ended, the wait lasts up to leaseMs';
@@ -29,19 +23,23 @@ const EARLY_END =
   'a message was consumed although its work may be unfinished, because an interceptor completed before the handler did. ' +
   'Make the interceptor emit Retry() to have such a message redelivered, or Ack to skip it';
 
+/** The consumer has taken the message back, as at a rebalance or a shutdown. Nothing has failed, so nothing is logged. */
+const TAKEN_BACK: DeliveryResult = { outcome: Retry(), end: 'returned Retry', fate: 'retry' };
+
 const unanswered = (requestEnd: RequestEnd): DeliveryResult => ({ outcome: Ack, end: 'returned Ack', fate: 'consumed', requestEnd });
 
 /** Decides what becomes of the messages of a call that has ended, and logs their failures. */
 export class ResultDecider {
   private readonly logger: Logger;
   private readonly failures: FailureLog;
-  private readonly apparentFailures = new Set<string>();
+  private readonly apparentFailures: ApparentFailures;
 
   constructor(
     private readonly settings: ListenerSettings,
     private readonly connection: RocketMQConnection,
   ) {
     this.logger = new Logger(settings.name);
+    this.apparentFailures = new ApparentFailures(settings);
     this.failures = new FailureLog(connection.log);
   }
 
@@ -49,16 +47,15 @@ export class ResultDecider {
     return this.settings.batch === undefined && expectsReply(message);
   }
 
-  ofMessage(context: RocketMQContext, result: HandlerResult): DeliveryResult {
+  ofMessage(context: RocketMQContext, result: CallResult): DeliveryResult {
     if (context.callState.response?.isAbandoned === true) return unanswered('stream abandoned');
     const message = context.getMessage();
-    if (result.kind === 'threw') return this.thrownResult(context, message, result.error);
+    if (result.kind === 'threw') return this.thrownResult(context, message, result);
     const { verdict, value } = result;
     if (isStopped(context)) return this.outcomeResult(isOutcome(verdict) ? verdict : Ack, context, message);
     if (isOutcome(verdict)) return { ...this.outcomeResult(verdict, context, message), value };
-    this.logFiltered(context, result);
-    this.warnAboutEarlyEnd(context);
-    this.warnAboutValue(context, context.callState.methodValue ?? value);
+    this.logDoubtfulSuccess(context, result);
+    this.apparentFailures.checkValue(context.callState.methodValue ?? value, this.repliesTo(message));
     return { outcome: Ack, end: 'returned', fate: 'consumed', value };
   }
 
@@ -71,63 +68,43 @@ export class ResultDecider {
     return unanswered(`request ${reason}`);
   }
 
-  ofBatch(context: RocketMQContext, result: HandlerResult): readonly DeliveryResult[] {
+  ofBatch(context: RocketMQContext, result: CallResult): readonly DeliveryResult[] {
     const messages = context.getMessages();
-    if (result.kind === 'threw') return messages.map((message) => this.thrownResult(context, message, result.error));
+    if (result.kind === 'threw') return messages.map((message) => this.thrownResult(context, message, result));
     try {
       const outcomes = batchOutcomes(result.verdict, messages.length);
-      if (!isOutcome(result.verdict)) this.warnAboutValue(context, context.callState.methodValue ?? result.verdict);
+      if (!isOutcome(result.verdict)) this.apparentFailures.checkValue(context.callState.methodValue ?? result.verdict, false);
       if (isStopped(context) || isOutcome(result.verdict) || outcomes.some(({ kind }) => kind !== 'ack'))
         return outcomes.map((outcome, at) => this.outcomeResult(outcome, context, messages[at] as ReceivedMessage));
-      this.logFiltered(context, result);
-      this.warnAboutEarlyEnd(context);
+      this.logDoubtfulSuccess(context, result);
       return outcomes.map((outcome) => ({ outcome, end: 'returned', fate: 'consumed' }));
     } catch (error) {
-      return this.ofBatch(context, threw(context.callState, error));
+      return this.ofBatch(context, resultOf(context.callState, { error }));
     }
   }
 
-  /** A correct listener may return such a value in passing, so the message is still consumed, and each warning appears only once. */
-  private warnAboutValue(context: RocketMQContext, value: unknown): void {
-    if (value === undefined) return;
-    const what = apparentFailure(value, this.repliesTo(context.getMessage()), this.settings.batch !== undefined);
-    if (what === undefined || this.apparentFailures.has(what)) return;
-    this.apparentFailures.add(what);
-    this.logger.warn(
-      `${this.settings.name} returned ${what}, which counts as a success and consumes the message: ` +
-        'to report a failure, throw an error, or return Retry() or Reject(). Otherwise, return nothing',
-    );
-  }
-
-  /** An accidental `takeUntil` looks the same as a `timeout` whose error is caught on purpose, so the message is not retried. */
-  private warnAboutEarlyEnd(context: RocketMQContext): void {
-    const { isResultPending, caught } = context.callState;
-    if (isResultPending !== true || caught !== undefined || this.repliesTo(context.getMessage())) return;
+  /** Each of these cases may be intended, as a fallback or a caught `timeout` is, so the message is not retried. */
+  private logDoubtfulSuccess(context: RocketMQContext, result: ReturnedResult): void {
+    const { isResultPending, caught, passing } = context.callState;
     const { name, group } = this.settings;
-    for (const { messageId, topic } of context.getMessages())
-      this.connection.log.write({ context: name, level: 'warn', kind: EARLY_END, text: EARLY_END, fields: { messageId, topic, group } });
-  }
-
-  /** On a controller, the value of an `async` filter looks like that of a stream, which consumes the message. The log shows the error in any case. */
-  private logFiltered(context: RocketMQContext, result: ReturnedResult): void {
-    const { callState } = context;
-    if (result.kind !== 'recovered' || callState.caught === undefined || result.value === undefined) return;
-    const { error } = result;
-    for (const message of context.getMessages()) this.failed({ outcome: Ack, end: failureEnd(callState, error), error }, context, message);
+    if (caught !== undefined) {
+      // On a controller, the value of an `async` filter looks like that of a stream, which consumes the message.
+      if (result.kind !== 'recovered' || result.value === undefined) return;
+      for (const message of context.getMessages()) this.failed({ outcome: Ack, end: result.end, error: result.error }, context, message);
+    } else if (isResultPending === true && !this.repliesTo(context.getMessage())) {
+      for (const { messageId, topic } of context.getMessages())
+        this.connection.log.write({ context: name, level: 'warn', kind: EARLY_END, text: EARLY_END, fields: { messageId, topic, group } });
+    } else if (passing !== undefined && !this.repliesTo(context.getMessage())) this.apparentFailures.noteHiddenError(passing.error);
   }
 
   private outcomeResult(outcome: Outcome, context: RocketMQContext, message: ReceivedMessage): DeliveryResult {
     if (isLeaseWait(outcome)) return this.leaseWaitResult(outcome, context, message);
-    if (outcome.kind === 'ack' && isStopped(context)) return this.stoppedResult(context, message);
-    const end = endOf[outcome.kind];
-    return outcome.kind === 'ack' ? { outcome, end, fate: 'consumed' } : this.failed({ outcome, end }, context, message);
-  }
-
-  /** Returning at a rebalance or a shutdown is what a correct listener does, so only a timeout is logged. */
-  private stoppedResult(context: RocketMQContext, message: ReceivedMessage): DeliveryResult {
+    if (outcome.kind !== 'ack') return this.failed({ outcome, end: endOf[outcome.kind] }, context, message);
+    if (!isStopped(context)) return { outcome, end: 'returned Ack', fate: 'consumed' };
+    // Returning at a rebalance or a shutdown is what a correct listener does, so only a timeout is logged.
     const signal = context.peekSignal();
-    const result = { outcome: Retry(), end: 'threw', error: asError(signal.reason) } as const;
-    return isAbortedByConsumer(signal) ? { ...result, fate: 'retry' } : this.failed(result, context, message);
+    if (isAbortedByConsumer(signal)) return TAKEN_BACK;
+    return this.failed({ outcome: Retry(), end: 'threw', error: asError(signal.reason) }, context, message);
   }
 
   /**
@@ -147,16 +124,16 @@ export class ResultDecider {
   }
 
   /** A message that has only waited for a transaction slot returns to its backlog. A pause would slow a busy listener down further. */
-  private thrownResult(context: RocketMQContext, message: ReceivedMessage, error: Error): DeliveryResult {
-    const { lacksSlot, call } = context.callState;
-    if (lacksSlot !== true || call?.putBack === undefined) return this.failureResult(context, message, error);
+  private thrownResult(context: RocketMQContext, message: ReceivedMessage, result: ThrownResult): DeliveryResult {
+    const [{ lacksSlot, call }, { error }] = [context.callState, result];
+    if (isOurAbort(context, error)) return TAKEN_BACK;
+    if (lacksSlot !== true || call?.putBack === undefined) return this.failureResult(context, message, result);
     call.putBack(message, false);
     return { outcome: Retry(), end: 'threw', fate: 'retry', error, isPaused: true, isPostponed: true };
   }
 
-  private failureResult(context: RocketMQContext, message: ReceivedMessage, error: Error): DeliveryResult {
+  private failureResult(context: RocketMQContext, message: ReceivedMessage, { error, end }: ThrownResult): DeliveryResult {
     const { connection, settings } = this;
-    const end = failureEnd(context.callState, error);
     const policies = [settings.retry, connection.options.retry];
     const failed = { error, end, message, attempt: attemptOf(message) };
     const onFault = (fault: unknown) =>
@@ -179,9 +156,8 @@ export class ResultDecider {
     const next = consequenceOf(outcome, context, attemptOf(message));
     const reason = outcome.kind === 'reject' ? reasonOf(outcome.reason, error) : undefined;
     const hint = failureHint(context.callState, error);
-    if (!isWithdrawn(context, error))
-      this.failures.write({ message, group: context.getGroup(), listener: context.getListener(), end, error, reason, hint, next });
-    return { ...result, fate: next.kind === 'dropped' ? fateOf[outcome.kind] : next.kind };
+    this.failures.write({ message, group: context.getGroup(), listener: context.getListener(), end, error, reason, hint, next });
+    return { ...result, fate: next.kind === 'dropped' ? outcomeTable[endOf[outcome.kind]].fate : next.kind };
   }
 }
 
@@ -194,11 +170,12 @@ function isAbortedByConsumer(signal: AbortSignal): boolean {
   return isOperationFailed(cause) && cause.reason === 'aborted';
 }
 
-/** The consumer took the message back before the method was called, as in a rebalance during the wait for the idempotency store. Nothing has failed. */
-function isWithdrawn(context: RocketMQContext, error: Error | undefined): boolean {
-  if (context.callState.entered) return false;
+/** Whether the error only says that the consumer has aborted the call. Node wraps the reason of a signal, and other libraries drop it. */
+function isOurAbort(context: RocketMQContext, error: Error): boolean {
   const signal = context.peekSignal();
-  return isAbortedByConsumer(signal) && error === signal.reason;
+  if (!isAbortedByConsumer(signal) || outcomeIn(error) !== undefined) return false;
+  const causes = [error, error.cause, (error.cause as Error | undefined)?.cause];
+  return causes.includes(signal.reason) || (isStopped(context) && ['AbortError', 'CanceledError'].includes(error.name));
 }
 
 function consequenceOf(outcome: Outcome, context: RocketMQContext, attempt: number): Exclude<Consequence, { kind: 'paused' }> {

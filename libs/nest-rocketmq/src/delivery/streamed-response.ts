@@ -115,7 +115,8 @@ export class StreamedResponse implements Response {
     context.callState.timeout?.throwIfAborted();
     // Without the option `defaults`, a stream whose requester is gone runs to its end, unless the consumer has given up the delivery.
     if (this.failure !== undefined) return context.peekSignal().throwIfAborted();
-    if (this.hasEnded || isObservable(value) || isOutcome(value)) return;
+    // After a refusal, a value may be an interceptor's copy of it, and the response fails in any case.
+    if (this.hasEnded || isObservable(value) || isOutcome(value) || context.callState.refusals.length > 0) return;
     if (this.pending.length >= PENDING_MAX) {
       const text = `the response stream emits values too quickly: more than ${PENDING_MAX} are waiting to be sent. Emit them in arrays, or paginate the results`;
       this.failure = errorBody(text);

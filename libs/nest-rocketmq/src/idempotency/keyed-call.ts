@@ -2,7 +2,7 @@ import { attemptOf } from 'rocketmq-core/client';
 import { isOutcome } from '../listener/outcome.js';
 import type { CallTransaction } from '../listener/call-state.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
-import { returned, type ReturnedResult } from '../pipeline/handler-result.js';
+import { resultOf, type ReturnedResult } from '../pipeline/call-result.js';
 
 /** The call has ended without handling its message. As an error it makes the store release the key, and roll back its transaction. */
 export class NotHandled extends Error {
@@ -32,7 +32,7 @@ export class KeyedCall {
     if (context.callState.call?.isAborted !== false) context.peekSignal().throwIfAborted();
     if (transaction !== undefined) this.bind(transaction);
     this.running = this.handler();
-    this.result = returned(context.callState, await this.running);
+    this.result = resultOf(context.callState, { value: await this.running });
     const { kind, verdict, value } = this.result;
     if (isOutcome(verdict) && verdict.kind !== 'ack') throw new NotHandled(verdict);
     // The filter or the interceptor decides what becomes of the message, but the work is still half done.

@@ -48,8 +48,22 @@ export interface ResponseObserver {
   reset(): void;
 }
 
-/** What is recorded about one call of a handler while it runs. Its HandlerResult is derived from this. */
+/** The facts from which `resultOf` derives how a call has ended. */
+export type CallRecord = Readonly<
+  Pick<CallState, 'stage' | 'entered' | 'outcome' | 'refusals' | 'failure' | 'passing' | 'caught' | 'hasFailed' | 'payloads'>
+>;
+
+/** What is recorded about one call of a handler while it runs. */
 export class CallState {
+  /**
+   * How far the call has come in Nest's pipeline. It is `pipes` only after a pipe has failed, and `unknown` behind the guards of a handler whose
+   * method this package could not reach.
+   */
+  stage: 'guards' | 'interceptors' | 'pipes' | 'method' | 'unknown' | undefined;
+  /** Each `Retry` and `Reject`, or list with one for a batch, that a stage has emitted since the method was last called. */
+  refusals: unknown[] = [];
+  /** The error that is on its way out through the interceptors. An outcome or another call of the method ends it, but a plain value does not. */
+  passing: { readonly error: unknown } | undefined;
   /** The original error of the handler or a pipe. Nest's filters replace it before a transport sees it. */
   failure: { readonly error: unknown } | undefined;
   /** The first error that reached Nest's filters, including those of guards and interceptors. */
@@ -103,6 +117,14 @@ export class CallState {
   /** Whether the method or an enhancer has failed, even if a filter or an interceptor has ended that failure. */
   get hasFailed(): boolean {
     return this.hasMethodFailed === true || this.caught !== undefined;
+  }
+
+  /** An interceptor may repeat the call of the method, which then decides anew. */
+  beginMethod(): void {
+    this.stage = 'method';
+    this.isResultPending = true;
+    this.refusals = [];
+    this.passing = undefined;
   }
 
   /** Returns the state for another call in the same delivery. */

@@ -55,13 +55,13 @@ export const outcomeTable: Readonly<Record<DeliveryEnd, OutcomeRow>> = {
     fate: 'retry',
     policyAsked: false,
     logged: 'warn',
-    means: 'This has the same effect as returning `Retry`, and also works in a pipe, guard or interceptor.',
+    means: "Any part of the pipeline can throw it. Unlike `Retry`, it uses the policy's `backoff` if it has no delay of its own.",
   },
   'threw RejectException': {
     fate: 'dead letter',
     policyAsked: false,
     logged: 'error',
-    means: 'This has the same effect as returning `Reject`, and also works in a pipe, guard or interceptor.',
+    means: 'Any part of the pipeline can throw it, with the same effect as returning `Reject`.',
   },
   'decode failed': {
     fate: 'dead letter',
@@ -86,7 +86,7 @@ export const outcomeTable: Readonly<Record<DeliveryEnd, OutcomeRow>> = {
     fate: 'retry',
     policyAsked: true,
     logged: 'warn',
-    means: 'The handler, or a guard, interceptor or filter, threw any other error.',
+    means: 'The handler, a decorator around it, or a guard, interceptor or filter threw any other error.',
   },
   'no listener': {
     fate: 'dead letter',

@@ -1,22 +1,27 @@
 import { isPromise } from 'node:util/types';
-import { EmptyError, isObservable, lastValueFrom, type Observable } from 'rxjs';
-import { DecodeError, HandlerTimeoutError } from '../errors.js';
-import type { DeliveryEnd } from '../listener/outcome-table.js';
-import { Ack, isOutcome, outcomeIn, type Outcome } from '../listener/outcome.js';
+import { EmptyError, isObservable, type Observable } from 'rxjs';
+import { isOutcome, isRefusal, withOutcomes } from '../listener/outcome.js';
 import type { CallState } from '../listener/call-state.js';
-import { withAddedRefusals } from './added-refusals.js';
+import { wrappedRefusal } from './wrapped-refusal.js';
 
-/** @returns undefined for an empty stream, which is a success */
-export const lastValueOf = (stream: Observable<unknown>): Promise<unknown> => lastValueFrom(stream, { defaultValue: undefined });
+/** Records a `Retry` or `Reject` that a stage has emitted, so that no later value hides it. Only a batch has lists of outcomes. */
+export function noteRefusal({ refusals, payloads }: CallState, emitted: unknown): void {
+  const value = withOutcomes(emitted);
+  const isRefusing = isRefusal(value) || (payloads !== undefined && Array.isArray(value) && value.some(isRefusal));
+  if (isRefusing && value !== refusals.at(-1)) refusals.push(value);
+}
 
-/** Lets the response to a request see the values of a stream. */
-export const observed = (stream: Observable<unknown>, { response }: CallState): Observable<unknown> => response?.observe(stream) ?? stream;
+/** Records a value that has left an interceptor or a filter. */
+export function noteEmitted(state: CallState, value: unknown): void {
+  if (isOutcome(value)) state.passing = undefined;
+  noteRefusal(state, value);
+  if (value !== state.methodValue && state.caught === undefined) noteRefusal(state, wrappedRefusal(value, state.methodValue));
+}
 
-/** The same for what a method returns without Nest's pipeline: a value, a stream, or the promise of either. */
-export function observedResult(result: unknown, state: CallState): unknown {
-  if (state.response === undefined) return result;
-  state.response.returned?.(result);
-  return Promise.resolve(result).then((value) => (isObservable(value) ? observed(value, state) : value));
+/** Subscribes to the stream of a call, and shows its values to the response. @returns the last value, or `empty` if there is none */
+export function lastValueOf(stream: Observable<unknown>, state: CallState, note = noteRefusal, empty?: unknown): Promise<unknown> {
+  let last = empty;
+  return (state.response?.observe(stream) ?? stream).forEach((value) => note(state, (last = value))).then(() => last);
 }
 
 /** Calls back if the result of a method is a stream, or resolves to one. */
@@ -31,9 +36,9 @@ export function whenStream(result: unknown, onStream: () => void): void {
 }
 
 /** Calls a Nest handler and awaits its promise, or subscribes to its stream until it completes. @returns the last value */
-export async function runToEnd(call: () => unknown): Promise<unknown> {
+export async function runToEnd(call: () => unknown, { callState }: { readonly callState: CallState }): Promise<unknown> {
   const result = await call();
-  return isObservable(result) ? lastValueOf(result) : result;
+  return isObservable(result) ? lastValueOf(result, callState) : result;
 }
 
 const NO_VALUE = Symbol('no value');
@@ -59,33 +64,13 @@ export async function pipelineEnd(called: unknown, state: CallState, isRequest: 
   }
   try {
     // On a controller, the stream that an `async` filter returns arrives as a value of the outer stream.
-    while (isObservable(value)) value = await lastValueFrom(observed(value, state), { defaultValue: NO_VALUE });
+    while (isObservable(value)) value = await lastValueOf(value, state, noteEmitted, NO_VALUE);
   } catch (error) {
     state.mappedError = { error, isEmitted: true };
     throw error;
   }
   if (value === NO_VALUE) return undefined;
-  if (state.caught !== undefined) return resultAfterFilters(value, state, isRequest);
-  if (value !== state.methodValue) noteWrappedRefusal([value], state);
-  return value;
-}
-
-/** Bounds the search, because a wrapper may refer to a large or cyclic graph of objects. */
-const WRAPPER_DEPTH_MAX = 4;
-
-/** Calls no getter, which could throw or load a lazy relation. */
-function membersOf(wrapper: unknown): unknown[] {
-  if (typeof wrapper !== 'object' || wrapper === null || Symbol.iterator in wrapper) return [];
-  return Object.keys(wrapper).map((key): unknown => Object.getOwnPropertyDescriptor(wrapper, key)?.value);
-}
-
-/** Interceptors that wrap every result, as in `{ data }`, must not hide the `Retry` or `Reject` of an inner interceptor. */
-function noteWrappedRefusal(wrappers: readonly unknown[], state: CallState, depth = 1): void {
-  const members = wrappers.filter((one) => one !== state.methodValue).flatMap(membersOf);
-  if (members.length === 0) return;
-  const outcomes = members.map((member) => withAddedRefusals(state.outcome, [member].flat())).find((list) => list !== undefined);
-  if (outcomes !== undefined) state.outcome = outcomes.length === 1 ? outcomes.find(isOutcome) : outcomes;
-  else if (depth < WRAPPER_DEPTH_MAX) noteWrappedRefusal(members, state, depth + 1);
+  return state.caught === undefined ? value : resultAfterFilters(value, state, isRequest);
 }
 
 async function resultAfterFilters(value: unknown, state: CallState, isRequest: () => boolean): Promise<unknown> {
@@ -96,52 +81,4 @@ async function resultAfterFilters(value: unknown, state: CallState, isRequest: (
   }
   if (value !== undefined && (isObservable(await state.filterResult) || isRequest())) return value;
   throw state.caught?.error;
-}
-
-/**
- * The outcome of each message of a batch.
- * @param returned one outcome for all messages, an array of outcomes, or any other value, which means `Ack`
- * @throws Error when an array of outcomes has another length than the batch
- */
-export function batchOutcomes(returned: unknown, messageCount: number): readonly Outcome[] {
-  if (isOutcome(returned)) return Array.from({ length: messageCount }, () => returned);
-  if (Array.isArray(returned) && returned.some(isOutcome)) {
-    if (returned.length !== messageCount) throw new Error(`the handler returned ${returned.length} outcomes for ${messageCount} messages`);
-    return returned.map((one: unknown) => (isOutcome(one) ? one : Ack));
-  }
-  return Array.from({ length: messageCount }, () => Ack);
-}
-
-interface HttpExceptionLike {
-  readonly message?: unknown;
-  readonly getStatus?: () => unknown;
-}
-
-// The message of Nest's error when a guard returns false: an RpcException on controllers, a ForbiddenException on providers.
-const FORBIDDEN = 'Forbidden resource';
-const FORBIDDEN_STATUS = 403;
-const SERVER_ERROR_STATUS = 500;
-
-const statusOf = (error: HttpExceptionLike): unknown => (typeof error.getStatus === 'function' ? error.getStatus() : undefined);
-
-function isDenial(error: Error): boolean {
-  return error.message === FORBIDDEN || statusOf(error) === FORBIDDEN_STATUS;
-}
-
-/** An HttpException of 500 and above: the payload is not the cause. */
-function isServerError(error: Error): boolean {
-  const status = statusOf(error);
-  return typeof status === 'number' && status >= SERVER_ERROR_STATUS;
-}
-
-/** Which end a failed delivery had. */
-export function failureEnd(state: CallState, error: Error): DeliveryEnd {
-  const outcome = outcomeIn(error);
-  if (outcome !== undefined) return outcome.kind === 'retry' ? 'threw RetryException' : 'threw RejectException';
-  if (error instanceof DecodeError) return 'decode failed';
-  if (error instanceof HandlerTimeoutError) return 'timed out';
-  if (state.entered) return 'threw';
-  // The method was not called. Our innermost interceptor records errors of pipes as `failure`, and does not see those of guards.
-  if (state.failure !== undefined) return isServerError(error) ? 'threw' : 'validation failed';
-  return isDenial(error) ? 'guard denied' : 'threw';
 }

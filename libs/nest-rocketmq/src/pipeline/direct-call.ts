@@ -1,5 +1,5 @@
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
-import { enhancerKeys, KeepErrorInterceptor } from './original-error.js';
+import { enhancerKeys, MethodRecorder } from './method-recorder.js';
 import { isMessageParam, PARAM_METADATA, paramValue } from './message-params.js';
 
 export type MessageHandler = (payload: unknown, context: RocketMQContext) => unknown;
@@ -17,7 +17,7 @@ interface Param {
 export function isEnhanced(target: object): boolean {
   return Object.values(enhancerKeys).some((key) => {
     const enhancers = Reflect.getMetadata(key, target) as readonly unknown[] | undefined;
-    return enhancers?.some((enhancer) => enhancer !== KeepErrorInterceptor) === true;
+    return enhancers?.some((enhancer) => enhancer !== MethodRecorder) === true;
   });
 }
 

@@ -6,12 +6,12 @@ import { isTestDouble } from '../listener/listener.metadata.js';
 import type { MessageHandler } from '../pipeline/direct-call.js';
 import { recordProviderFilters } from '../pipeline/filter-results.js';
 import { configMethods, globalKindsOf, type EnhancerKind } from '../pipeline/global-enhancers.js';
-import { observeChain } from '../pipeline/interceptor-chain.js';
+import { recordProviderStages } from '../pipeline/stage-recorder.js';
 import { withImplicitPayload } from '../pipeline/implicit-payload.js';
 import { PARAM_METADATA, paramValue } from '../pipeline/message-params.js';
 import { isSingleton, MessageScopes, type Wrapper } from '../pipeline/message-scope.js';
 import { UncaughtErrors } from '../pipeline/nest-error-log.js';
-import { KeepOriginalErrorAtStart, methodOf } from '../pipeline/original-error.js';
+import { methodOf, MethodRecorder, recordMethod } from '../pipeline/method-recorder.js';
 
 type Method = (...args: unknown[]) => unknown;
 
@@ -29,16 +29,16 @@ interface GlobalEnhancer {
 }
 
 /** A test double lacks what our decorators gave the method. The double itself does not change: the test asks it for its calls. */
-function withErrorsKept({ instance, method, methodName }: ProviderMethod): Method {
+function recordedMethod({ instance, method, methodName }: ProviderMethod): Method {
   if (!isTestDouble(method)) return methodOf(instance, methodName, method);
   const descriptor = { value: method };
-  KeepOriginalErrorAtStart(instance, methodName, descriptor);
+  recordMethod(instance, methodName, descriptor, new MethodRecorder());
   return descriptor.value;
 }
 
 function inPipeline(shared: ExternalContextCreator, provided: ProviderMethod): MessageHandler {
   const { instance, methodName, scope } = provided;
-  const method = withErrorsKept(provided);
+  const method = recordedMethod(provided);
   const factory = { exchangeKeyForValue: paramValue };
   const all = { guards: true, interceptors: true, filters: true };
   const [creator, paramsKey] = withImplicitPayload(shared, instance, methodName);
@@ -111,7 +111,7 @@ export class ProviderHandlers {
     const container = { getModules: () => this.modules, applicationConfig };
     type Container = Parameters<typeof ExternalContextCreator.fromContainer>[0];
     const creator = ExternalContextCreator.fromContainer(container as unknown as Container);
-    observeChain(creator);
+    recordProviderStages(creator);
     recordProviderFilters(creator);
     return creator;
   }

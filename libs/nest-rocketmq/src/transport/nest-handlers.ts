@@ -1,7 +1,7 @@
 import { SetMetadata } from '@nestjs/common';
 import { MetadataScanner, type DiscoveryService } from '@nestjs/core';
 import type { Wrapper } from '../pipeline/message-scope.js';
-import { KeepOriginalErrorAtStart } from '../pipeline/original-error.js';
+import { MethodRecorder, recordMethod } from '../pipeline/method-recorder.js';
 import type { DeclaredListener, MethodRef, RocketMQListenerOptions } from '../listener/listener-options.js';
 import { LISTENER_EXTRAS, PATTERN_EXTRAS, PATTERNS } from '../listener/listener.metadata.js';
 import { mapPattern, type MappedPattern } from '../sending/pattern.js';
@@ -80,7 +80,9 @@ export function handlersOnProviders(discovery: DiscoveryService): readonly NestH
 
 /** The listeners that controllers declare with the decorators of this package. */
 export const controllerDeclarations = (discovery: DiscoveryService): DeclaredListener[] =>
-  handlersOf(discovery.getControllers()).flatMap(({ extras }) => (Reflect.get(extras, LISTENER_EXTRAS) as DeclaredListener | undefined) ?? []);
+  handlersOf(discovery.getControllers()).flatMap(
+    ({ extras }) => (Reflect.get(extras, LISTENER_EXTRAS) as DeclaredListener | undefined) ?? [],
+  );
 
 function handlersOf(wrappers: readonly Wrapper[]): readonly NestHandler[] {
   const scanner = new MetadataScanner();
@@ -126,7 +128,8 @@ export function wrapNestHandlers(discovery: DiscoveryService, defaultGroup: stri
 function wrapMethod({ prototype, methodName, method }: NestHandler): void {
   const [owner, descriptor] = declarationOf(prototype, methodName);
   if (descriptor === undefined || Reflect.hasMetadata(WRAPPED, method)) return;
-  for (const decorate of [KeepOriginalErrorAtStart, SetMetadata(WRAPPED, true)]) decorate(owner, methodName, descriptor);
+  recordMethod(owner, methodName, descriptor, new MethodRecorder());
+  SetMetadata(WRAPPED, true)(owner, methodName, descriptor);
   Object.defineProperty(owner, methodName, descriptor);
 }
 

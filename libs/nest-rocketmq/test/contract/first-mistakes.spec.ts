@@ -1,11 +1,14 @@
 // A mistake that a correct program could also make is named once, with its remedy. Runs with several versions of Nest.
 import 'reflect-metadata';
 import { Controller, Logger, Module, UseInterceptors, type ModuleMetadata, type NestInterceptor } from '@nestjs/common';
+import { EventPattern, MessagePattern, Transport } from '@nestjs/microservices';
 import { Test, type TestingModule } from '@nestjs/testing';
 import {
   Ack,
   Idempotent,
   rawCodec,
+  Retry,
+  ROCKETMQ_TRANSPORT,
   RocketMQDeadLetters,
   RocketMQListener,
   RocketMQListenerRegistry,
@@ -63,6 +66,32 @@ describe('the setup of the modules', () => {
   ])('names all listeners in one warning if the module %s', async (_, imports) => {
     expect((await start({ imports, providers: [Shipping] })).get(Shipping).ship()).toBe(Ack);
     expect(linesWith('add RocketMQModule.forRoot')).toEqual([expect.stringContaining('Shipping.ship, Express.ship will not')]);
+  });
+
+  it('starts once if Nest runs the start hooks for two applications', async () => {
+    app = await Test.createTestingModule({ imports: [connected()], providers: [Shipping] }).compile();
+    await app.init();
+    const microservice = app.createNestMicroservice({ strategy: app.get(RocketMQServer) });
+    await microservice.listen();
+    expect(app.get(RocketMQListenerRegistry).list()).toMatchObject([{ group: 'shipping', state: 'running' }]);
+  });
+
+  it("does not take a listener's topic for a mistake before its first message", async () => {
+    class Later {
+      @RocketMQListener({ topic: 'not-yet', group: 'later', autoStart: false })
+      take() {
+        return Ack;
+      }
+    }
+    const imports = [RocketMQTestingModule.forRoot({ testing, options: { ensureTopics: 'off' } })];
+    expect(await (await start({ imports, providers: [Later] })).get(RocketMQListenerRegistry).lag('later')).toBe(0);
+    expect(linesWith('the lag is 0')).toEqual([]);
+  });
+
+  it('names an error code in a policy that compares only classes', async () => {
+    const retry = { retryOn: ['ECONNREFUSED', 'TypeError'], pauseOn: ['ETIMEDOUT'] };
+    await start({ imports: [RocketMQTestingModule.forRoot({ testing, options: { retry } })] });
+    expect(linesWith('not their codes')).toEqual([expect.stringContaining('retryOn contains ECONNREFUSED, but')]);
   });
 
   it('does not warn about a correct setup', async () => {
@@ -142,6 +171,28 @@ describe('a return value that looks like a failure', () => {
     expect(named.sort()).toEqual(['an array that contains an error or false', 'an error', 'false']);
   });
 
+  it("names the results of the client's listeners and a copied outcome, and consumes the messages", async () => {
+    const values = [
+      { retry: true, delayMs: 5 },
+      { retry: true },
+      { deadLetter: true },
+      'RECONSUME_LATER',
+      structuredClone(Retry()),
+      { retry: false },
+    ];
+    class Billing {
+      @RocketMQListener({ topic: 'refunds', group: 'foreign', selector: { tag: 'foreign' }, consumeFrom: 'first' })
+      bill(index: unknown) {
+        return values[Number(index)];
+      }
+    }
+    await (await templateOf([Billing])).sendBatch('refunds:foreign', [...values.keys()]);
+    await testing.drain();
+    const named = linesWith('counts as a success').map((line) => /Billing.bill returned (.*?),/.exec(line)?.[1]);
+    expect(named.sort()).toEqual(["'RECONSUME_LATER'", 'a copy of Retry or Reject', '{ deadLetter: true }', '{ retry: true }']);
+    expect(linesWith('will be redelivered')).toEqual([]);
+  });
+
   it('accepts false as the reply to a request', async () => {
     class Stock {
       @RocketMQListener({ topic: 'stock', group: 'stock', consumeFrom: 'first' })
@@ -165,6 +216,19 @@ describe('a send', () => {
     const template = await templateOf();
     for (const tag of ['a', 'a', 'b']) await template.send('mails', payload, { tag });
     expect(linesWith('the payload for mails')).toEqual([expect.stringContaining(text)]);
+  });
+
+  it("names each option of the client's producer once, and sends the message without it", async () => {
+    const template = await templateOf();
+    const options = { keys: 'o1', delaySec: 1800, delayTimeLevel: 16, tags: 'late', queue: undefined };
+    await template.send('dropped-options', 1, options);
+    await template.sendBatch('dropped-options', [2], options);
+    expect(linesWith("only the client's producer").map((line) => /option (\w+)/.exec(line)?.[1])).toEqual([
+      'delaySec',
+      'delayTimeLevel',
+      'tags',
+    ]);
+    expect(await testing.published('dropped-options')).toHaveLength(2);
   });
 
   it('does not warn about a payload that its codec preserves', async () => {
@@ -192,5 +256,72 @@ describe('a send', () => {
     expect(linesWith('Refunds will not run')).toEqual([]);
     await template.sendBatch('refunds:paid', [1, 2]);
     expect(linesWith('Refunds will not run')).toHaveLength(1);
+  });
+});
+
+describe('a listener that can never run', () => {
+  // The typed overloads of Nest 12 expect an event map.
+  const onEvent = EventPattern as (pattern: string, ...more: unknown[]) => MethodDecorator;
+  class Exports {
+    @RocketMQListener({ topic: 'mails', group: 'csv' })
+    *csv() {
+      yield 'done';
+    }
+    @RocketMQListener({ topic: 'mails', group: 'pdf' })
+    async *pdf() {
+      yield await Promise.resolve('done');
+    }
+    @onEvent('mails', ROCKETMQ_TRANSPORT, { group: 'xml' })
+    *xml() {
+      yield 'done';
+    }
+  }
+  const namesWith = (text: string) => linesWith(text).map((line) => line.split(' ')[0]);
+
+  it('is named at startup if it is a generator on a provider or in the registry', async () => {
+    const registry = (await start({ imports: [connected()], providers: [Exports] })).get(RocketMQListenerRegistry);
+    const handler = function* () {
+      yield 'done';
+    };
+    await registry.register({ id: 'late', topic: 'mails', group: 'late', handler });
+    expect(namesWith('is a generator')).toEqual(['Exports.csv', 'Exports.pdf', 'late']);
+  });
+
+  it('is named at startup if it is a generator on a controller', async () => {
+    @Controller()
+    class Served extends Exports {}
+    const logger = { log: note, warn: note, error: note };
+    const module = await Test.createTestingModule({ imports: [connected()], controllers: [Served] })
+      .setLogger(logger)
+      .compile();
+    const microservice = module.createNestMicroservice({ strategy: module.get(RocketMQServer) });
+    await microservice.listen().finally(() => microservice.close());
+    expect(namesWith('is a generator')).toEqual(['Exports.csv', 'Exports.pdf', 'Served.xml']);
+  });
+
+  it("is named at startup if a provider has one of Nest's decorators for this transport", async () => {
+    class Subscribers {
+      @onEvent('mails', ROCKETMQ_TRANSPORT)
+      byTransport() {
+        return Ack;
+      }
+      @MessagePattern('mails', { group: 'mail' })
+      byGroup() {
+        return Ack;
+      }
+      @onEvent('mails', Transport.TCP)
+      overTcp() {
+        return Ack;
+      }
+    }
+    @Controller()
+    class Shared {
+      @onEvent('mails', ROCKETMQ_TRANSPORT, { group: 'shared' })
+      take() {
+        return Ack;
+      }
+    }
+    await start({ imports: [connected()], providers: [Subscribers, Shared], controllers: [Shared] });
+    expect(namesWith('only on controllers')).toEqual(['Subscribers.byTransport', 'Subscribers.byGroup']);
   });
 });

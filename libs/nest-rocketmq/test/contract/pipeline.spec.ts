@@ -1,12 +1,13 @@
 // The outcome of a delivery is that of its whole pipeline. Runs with several versions of Nest.
 import 'reflect-metadata';
 import { AsyncResource } from 'node:async_hooks';
-import { Controller, Injectable, Logger, Module, Scope, UseFilters, UseInterceptors, UsePipes } from '@nestjs/common';
+import { Controller, ForbiddenException, Injectable, Logger, Module, Scope } from '@nestjs/common';
+import { UseFilters, UseGuards, UseInterceptors, UsePipes } from '@nestjs/common';
 import type { CallHandler, ExceptionFilter, ExecutionContext, INestApplication } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { EventPattern } from '@nestjs/microservices';
 import { Ack, OrderlyListener, Reject, Retry, RocketMQListener, RocketMQModule, RocketMQServer, RocketMQTemplate } from 'nest-rocketmq';
-import { currentDelivery, ROCKETMQ_TRANSPORT, type DeliveryReport } from 'nest-rocketmq';
+import { currentDelivery, RejectException, RetryException, ROCKETMQ_TRANSPORT, type DeliveryReport } from 'nest-rocketmq';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
 import {
   catchError,
@@ -48,6 +49,9 @@ const endings: [name: string, end: () => unknown, result: Result][] = [
   ['a promise', () => Promise.resolve(), 'consumed'],
   ['a promise of Retry', () => Promise.resolve(Retry()), 'retry'],
   ['a stream of Reject', () => of(Reject()), 'dead letter'],
+  ['a stream of Retry and a value', () => of(Retry(), 1), 'retry'],
+  ['a stream of Reject and Ack', () => of(Reject(), Ack), 'dead letter'],
+  ['data that contains an outcome', () => ({ sent: true, firstTry: Retry() }), 'consumed'],
   ['a foreign stream', () => foreign, 'consumed'],
   ['an exception', fail, 'error'],
   ['a rejection', () => Promise.resolve().then(fail), 'error'],
@@ -97,6 +101,98 @@ const cells = endings.flatMap(([ending, end, ofMethod]) =>
 );
 const cellOf = (payload: unknown) => cells[Number(payload)] ?? fail();
 
+const intercepting = (...all: Intercept[]) =>
+  UseInterceptors(...all.map((one) => ({ intercept: (_: unknown, next: CallHandler) => one(next) })));
+
+type Shape = (data: unknown) => unknown;
+type Entries = [string, unknown][];
+
+function deeply(change: (entries: Entries) => Entries): Shape {
+  const copy: Shape = (data) => {
+    if (typeof data !== 'object' || data === null) return data;
+    return Array.isArray(data) ? data.map(copy) : Object.fromEntries(change(Object.entries(data).map(([key, one]) => [key, copy(one)])));
+  };
+  return copy;
+}
+
+/** What outer interceptors do to every result. The copies are those of `instanceToPlain`, which the older projects do not install. */
+const shapes: [name: string, shape: Shape][] = [
+  ['nothing', (data) => data],
+  ['an envelope', (data) => ({ data })],
+  ['a spread', (data) => ({ ok: true, ...(data as object) })],
+  ['a copy', deeply((all) => all)],
+  ['a copy without any field', deeply(() => [])],
+  ['a copy without unset fields', deeply((all) => all.filter(([, one]) => one !== undefined))],
+  ['a copy with null for unset fields', deeply((all) => all.map(([key, one]) => [key, one ?? null]))],
+  ['snake case', deeply((all) => all.map(([key, one]) => [key.replaceAll(/[A-Z]/g, '_$&').toLowerCase(), one]))],
+  ['JSON', (data): unknown => JSON.parse(JSON.stringify(data))],
+  ['picked fields', (data) => ({ data: (data as { readonly firstTry?: unknown }).firstTry })],
+  ['a list', (data) => [data]],
+  ['a copied list', (data) => deeply((all) => all)([data])],
+];
+
+/** A negative level makes a dead letter, so the fate shows whether the options of the retry have survived. */
+const lastRetry = () => Retry({ delayLevel: -1 });
+const sources: [name: string, method: () => unknown, result: Result][] = [
+  ["the method's Retry", lastRetry, 'dead letter'],
+  ["an inner interceptor's Retry", fail, 'dead letter'],
+  ['data that contains an outcome', () => ({ sent: true, firstTry: lastRetry() }), 'consumed'],
+];
+
+type Around = (call: () => unknown, payload: unknown) => unknown;
+
+/** Replaces the method and copies its metadata, as `@Transactional()` does. */
+const wrapping =
+  (around: Around): MethodDecorator =>
+  (_target, _name, descriptor: PropertyDescriptor) => {
+    const method = descriptor.value as (payload: unknown) => unknown;
+    function wrapper(this: unknown, payload: unknown) {
+      return around(() => method.call(this, payload), payload);
+    }
+    for (const key of Reflect.getMetadataKeys(method) as unknown[]) Reflect.defineMetadata(key, Reflect.getMetadata(key, method), wrapper);
+    descriptor.value = wrapper;
+  };
+
+const throwing = (error: unknown) => (): never => {
+  throw error;
+};
+const converting = (error: unknown) => (next: CallHandler) => next.handle().pipe(catchError(throwing(error)));
+const [forbidden, busy, hopeless] = [new ForbiddenException(), new RetryException('busy'), new RejectException('hopeless')];
+
+/** The parts of a pipeline that fail or convert an error. The others pass everything on. */
+interface Failing {
+  readonly guard?: () => boolean;
+  readonly outer?: Intercept;
+  readonly inner?: Intercept;
+  readonly pipe?: () => unknown;
+  readonly wrapper?: Around;
+  readonly method?: () => unknown;
+  readonly filter?: () => unknown;
+}
+
+const failures: [name: string, parts: Failing, end: string][] = [
+  ['a guard denies', { guard: () => false }, 'guard denied'],
+  ['a guard fails', { guard: fail }, 'threw'],
+  ['a pipe fails', { pipe: fail }, 'validation failed'],
+  ['an interceptor forbids the call', { inner: throwing(forbidden) }, 'threw'],
+  ['a decorator fails before the method', { wrapper: () => Promise.resolve().then(fail) }, 'threw'],
+  ['a decorator forbids the call', { wrapper: throwing(forbidden) }, 'threw'],
+  ['a decorator fails after the method', { wrapper: (call) => Promise.resolve(call()).then(fail) }, 'threw'],
+  ['a decorator returns Retry', { wrapper: () => Retry() }, 'returned Retry'],
+  ['the method forbids the call', { method: throwing(forbidden) }, 'threw'],
+  ["the method's error becomes a RejectException", { method: fail, inner: converting(hopeless) }, 'threw RejectException'],
+  ["a pipe's error becomes a RetryException", { pipe: fail, outer: converting(busy) }, 'threw RetryException'],
+  ["a pipe's error becomes another error", { pipe: fail, outer: converting(new Error('mapped')) }, 'validation failed'],
+  ['a RetryException becomes a RejectException', { method: throwing(busy), outer: converting(hopeless) }, 'threw RejectException'],
+  [
+    "an interceptor's exception becomes another error",
+    { inner: throwing(hopeless), outer: converting(forbidden) },
+    'threw RejectException',
+  ],
+  ['a filter throws a RejectException', { method: fail, filter: () => throwError(() => hopeless) }, 'threw RejectException'],
+  ['an interceptor emits Retry and then a value', { outer: () => of(Retry(), 1) }, 'returned Retry'],
+];
+
 type Declare = (options: { topic: string; group: string; consumeFrom: 'first' }) => MethodDecorator;
 const onEvent =
   (extras = {}): Declare =>
@@ -120,8 +216,8 @@ beforeAll(async () => {
 afterEach(() => app.close());
 afterAll(() => testing.stop());
 
-/** Sends the numbers below `count` to a listener, and returns the fate of each one's first delivery. */
-async function fatesOf(place: Place, enhancers: MethodDecorator[], method: (payload: unknown) => unknown, count: number) {
+/** Sends the numbers below `count` to a listener, and returns the report of each one's first delivery. */
+async function reportsOf(place: Place, enhancers: MethodDecorator[], method: (payload: unknown) => unknown, count: number) {
   const { declare, isController = false, scope = Scope.DEFAULT } = place;
   const topic = `pipeline-${(topicCount += 1)}`;
   const enhanced: MethodDecorator = (...args) => enhancers.forEach((decorate) => void decorate(...args));
@@ -133,11 +229,11 @@ async function fatesOf(place: Place, enhancers: MethodDecorator[], method: (payl
     }
   }
   (isController ? Controller({ scope }) : Injectable({ scope }))(Listener);
-  const fates = new Map<number, string>();
+  const reports = new Map<number, DeliveryReport>();
   const done = new Subject<never>();
-  const ended = ({ context, fate }: DeliveryReport) => {
-    if (context.getAttempt() === 1) fates.set(Number(context.getMessage().body.toString()), fate);
-    if (fates.size === count) done.complete();
+  const ended = (report: DeliveryReport) => {
+    if (report.context.getAttempt() === 1) reports.set(Number(report.context.getMessage().body.toString()), report);
+    if (reports.size === count) done.complete();
   };
   @Module({
     imports: [RocketMQModule.forRoot({ ...testing.connectionOptions, defaults: '0.6', observers: [{ ended }] })],
@@ -152,7 +248,17 @@ async function fatesOf(place: Place, enhancers: MethodDecorator[], method: (payl
   const numbers = Array.from({ length: count }, (_, index) => index);
   for (const number of numbers) await app.get(RocketMQTemplate).send(topic, number);
   await lastValueFrom(done, { defaultValue: undefined });
-  return numbers.map((number) => fates.get(number));
+  return numbers.map((number) => reports.get(number));
+}
+
+const fatesOf = async (...given: Parameters<typeof reportsOf>) => (await reportsOf(...given)).map((report) => report?.fate);
+
+async function warningsDuring(work: () => Promise<unknown>): Promise<string[]> {
+  const warn = Reflect.get(Logger.prototype, 'warn');
+  const warnings: string[] = [];
+  Logger.prototype.warn = (text: unknown) => void warnings.push(String(text));
+  await work().finally(() => (Logger.prototype.warn = warn));
+  return warnings;
 }
 
 describe.each<Place>([
@@ -172,16 +278,74 @@ describe.each<Place>([
     expect(cells.map(({ name }, index) => `${name}: ${fates[index]}`)).toEqual(cells.map(({ name, fate }) => `${name}: ${fate}`));
   });
 
+  it('decides alike without an interceptor or a filter', async () => {
+    const fates = await fatesOf(place, [], (index) => endings[Number(index)]?.[1](), endings.length);
+    const expected = endings.map(([name, , result]) => `${name}: ${result === 'error' ? 'retry' : result}`);
+    expect(endings.map(([name], index) => `${name}: ${fates[index]}`)).toEqual(expected);
+  });
+
+  it('keeps an outcome, and takes no data for one, whatever an outer interceptor makes of the result', async () => {
+    const rows = shapes.flatMap(([made, shape]) =>
+      sources.map(([of, method, fate]) => ({ name: `${made} of ${of}`, shape, method, fate })),
+    );
+    const rowOf = (payload: unknown) => rows[Number(payload)] ?? fail();
+    const outer = { intercept: (host: ExecutionContext, next: CallHandler) => next.handle().pipe(map(rowOf(host.getArgByIndex(0)).shape)) };
+    const inner = { intercept: (_: unknown, next: CallHandler) => next.handle().pipe(catchError(() => of(lastRetry()))) };
+    const fates = await fatesOf(place, [UseInterceptors(outer, inner)], (index) => rowOf(index).method(), rows.length);
+    expect(rows.map(({ name }, index) => `${name}: ${fates[index]}`)).toEqual(rows.map(({ name, fate }) => `${name}: ${fate}`));
+  });
+
+  it.each(['above', 'below'])("blames only the part that has failed, with a wrapping decorator %s the listener's", async (position) => {
+    const partsOf = (payload: unknown) => failures[Number(payload)]?.[1] ?? fail();
+    const interceptor = (part: 'outer' | 'inner') => ({
+      intercept: (host: ExecutionContext, next: CallHandler) => partsOf(host.getArgByIndex(0))[part]?.(next) ?? next.handle(),
+    });
+    const wrap = wrapping((call, payload) => partsOf(payload).wrapper?.(call, payload) ?? call());
+    const declare: Declare =
+      (options) =>
+      (...target) => {
+        const both = [place.declare(options), wrap];
+        for (const decorate of position === 'above' ? both : both.reverse()) void decorate(...target);
+      };
+    const enhancers = [
+      UseGuards({ canActivate: (host: ExecutionContext) => partsOf(host.getArgByIndex(0)).guard?.() ?? true }),
+      UseInterceptors(interceptor('outer'), interceptor('inner')),
+      UsePipes({ transform: (payload: unknown) => partsOf(payload).pipe?.() ?? payload }),
+      UseFilters({
+        catch: (error: unknown, host) => partsOf(host.getArgByIndex(0)).filter?.() ?? throwError(() => error),
+      } as ExceptionFilter),
+    ];
+    const reports = await reportsOf({ ...place, declare }, enhancers, (index) => partsOf(index).method?.(), failures.length);
+    expect(failures.map(([name], index) => `${name}: ${reports[index]?.end}`)).toEqual(failures.map(([name, , end]) => `${name}: ${end}`));
+  });
+
+  const envelope = (next: CallHandler) => next.handle().pipe(map((data: unknown) => ({ data })));
+  const recovering = (value: unknown) => (next: CallHandler) => next.handle().pipe(catchError(() => of(value)));
+  it.each<[string, Intercept[], number]>([
+    ["turns the method's error into a value", [recovering({ success: false })], 1],
+    ["turns another one's exception into a value", [recovering({ success: false }), throwing(busy)], 1],
+    ['turns the error into Ack', [envelope, recovering(Ack)], 0],
+    ['repeats the method successfully', [(next) => next.handle().pipe(retry(1))], 0],
+  ])('consumes the messages if an interceptor %s, and warns only about a hidden error', async (_, all, warningCount) => {
+    const failed = new Set<string>();
+    const method = (payload: unknown) => {
+      if (failed.has(String(payload))) return 1;
+      failed.add(String(payload));
+      return fail();
+    };
+    const warnings = await warningsDuring(async () =>
+      expect(await fatesOf(place, [intercepting(...all)], method, 2)).toEqual(['consumed', 'consumed']),
+    );
+    expect(warnings.filter((text) => text.includes('turned the error into a success'))).toHaveLength(warningCount);
+  });
+
   it('warns if an interceptor completes before the method without an outcome', async () => {
-    const warn = Reflect.get(Logger.prototype, 'warn');
-    const warnings: unknown[] = [];
     const ends: Observable<unknown>[] = [EMPTY, of(Ack), EMPTY];
     const intercept = (host: ExecutionContext, next: CallHandler) =>
       next.handle().pipe(takeUntil(foreign), concatWith(ends[Number(host.getArgByIndex(0))] ?? fail()));
-    Logger.prototype.warn = (text: unknown) => void warnings.push(text);
     const method = (index: unknown) => (Number(index) < 2 ? NEVER : EMPTY);
-    await fatesOf(place, [UseInterceptors({ intercept })], method, 3).finally(() => (Logger.prototype.warn = warn));
-    expect(warnings.filter((text) => String(text).includes('an interceptor completed before'))).toHaveLength(1);
+    const warnings = await warningsDuring(() => fatesOf(place, [UseInterceptors({ intercept })], method, 3));
+    expect(warnings.filter((text) => text.includes('an interceptor completed before'))).toHaveLength(1);
   });
 
   it('runs a filter in the context of its delivery after a foreign error', async () => {
@@ -200,10 +364,7 @@ describe.each<Place>([
     return value;
   }
   const givesUp = (next: CallHandler) => race(next.handle(), foreign.pipe(map(fail)));
-  const around = (...all: Intercept[]) => [
-    UseInterceptors(...all.map((one) => ({ intercept: (_: unknown, next: CallHandler) => one(next) }))),
-    UseFilters({ catch: () => EMPTY }),
-  ];
+  const around = (...all: Intercept[]) => [intercepting(...all), UseFilters({ catch: () => EMPTY })];
 
   it.each<[string, MethodDecorator[]]>([
     ['during the method', around(givesUp)],

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { UseInterceptors, type NestInterceptor } from '@nestjs/common';
 import { ApplicationConfig, ExternalContextCreator, ModulesContainer } from '@nestjs/core';
 import { catchError, defer, EMPTY, map, Observable, of, race, retry, throwError, toArray, EmptyError } from 'rxjs';
-import { observeChain } from './interceptor-chain.js';
+import { recordProviderStages } from './stage-recorder.js';
 
 const storage = new AsyncLocalStorage<string>();
 afterAll(() => storage.disable());
@@ -43,7 +43,7 @@ const methods = [
   fail,
 ];
 
-async function outcomeOf(chain: readonly NestInterceptor['intercept'][], method: () => unknown, prepare?: typeof observeChain) {
+async function outcomeOf(chain: readonly NestInterceptor['intercept'][], method: () => unknown, prepare?: typeof recordProviderStages) {
   const calls: unknown[] = [];
   @UseInterceptors(...chain.map((intercept) => ({ intercept })))
   class Listener {
@@ -73,11 +73,11 @@ describe('the observed chain', () => {
   it.each(Object.entries(interceptors))("has the calls and results of Nest's when the outer interceptor %s", async (_, outer) => {
     for (const inner of Object.values(interceptors)) {
       for (const method of methods)
-        expect(await outcomeOf([outer, inner], method, observeChain)).toEqual(await outcomeOf([outer, inner], method));
+        expect(await outcomeOf([outer, inner], method, recordProviderStages)).toEqual(await outcomeOf([outer, inner], method));
     }
   });
 
   it('takes a stream without a value for a success', async () => {
-    expect(await outcomeOf([() => EMPTY], fail, observeChain)).toEqual({ result: undefined, calls: [] });
+    expect(await outcomeOf([() => EMPTY], fail, recordProviderStages)).toEqual({ result: undefined, calls: [] });
   });
 });
