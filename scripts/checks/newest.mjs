@@ -12,7 +12,13 @@ import { commitCopy } from '../ci/work-tree.mjs';
 const CHOSEN_BY_USERS =
   /^(@(nestjs|nestjs-cls|opentelemetry|prisma|mikro-orm|redis)\/|(nestjs|class|typeorm|sequelize)\b|(rxjs|reflect-metadata|pg|mysql2|drizzle-orm|prisma|mongodb|mongoose|ioredis)$)/;
 /** The folders that have a lock file, with the operator of their new ranges. Each folder of `tools` tests one major version of its libraries. */
-const PROJECTS = { '.': '>=', 'tools/prisma': '^', 'tools/mikro-orm-7': '^', 'tools/orms': '^' };
+const PROJECTS = {
+  '.': '>=',
+  'tools/prisma': '^',
+  'tools/prisma-8': '^',
+  'tools/mikro-orm-7': '^',
+  'tools/orms': '^',
+};
 const { peerDependencies } = manifest('libs/nest-rocketmq');
 
 /** @returns the names of the packages that now have a range, including our own dependencies */

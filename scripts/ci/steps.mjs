@@ -132,13 +132,20 @@ const RELEASE_SPECS = `--testPathPatterns release.spec.ts`;
 const { apache } = JSON.parse(readFileSync(new URL('../../tools/versions.json', import.meta.url), 'utf8'));
 const olderApache = apache.servers.slice(1).map(({ broker }) => `Apache ${broker}`);
 export const NEWEST_NODE = '26';
-/** Each database library runs its contract of atomicity on one dialect. */
+/** Some libraries of this contract need a recent Node, so only the step `newest` runs it. */
+const OBSERVED = pathsOf({ specs: 'observed/' });
+/** Each database library runs its contract of atomicity on one dialect, and one more inside a request with Observe. */
 const WITH_NEWEST = [
   atSize('quick', 'npm test'),
   atSize('quick', jest('--selectProjects extended --testPathPatterns nest-rocketmq')),
-  ...['prisma', 'orms', 'mikro-orm-7'].map((name) => `node tools/install-locked.mjs ${name}`),
-  atSize('quick', npm(`test:services -- --testPathPatterns ${pathsOf({ specs: 'atomicity/mariadb|mongodb/replica-set|redis-' })}`)),
+  ...['prisma', 'prisma-8', 'drizzle-1', 'orms', 'mikro-orm-7'].map((name) => `node tools/install-locked.mjs ${name}`),
+  atSize(
+    'quick',
+    npm(`test:services -- --testPathPatterns ${pathsOf({ specs: 'atomicity/mariadb|database/prisma-8|mongodb/replica-set|redis-' })}`),
+  ),
   atSize('quick', `TEST_LIBRARIES=orms:sequelize,mikroOrm7 ${npm('test:services -- --testPathPatterns atomicity/postgres')}`),
+  npm(`test:services -- --testPathPatterns ${OBSERVED}`),
+  'node scripts/checks/latest-majors.mjs',
 ];
 
 /**
@@ -163,7 +170,9 @@ export const releaseSteps = {
   disks: { command: storeOn('macos'), inputs: inputs.disks, isBackground: true },
   ...Object.fromEntries(Object.entries(releaseStacks).map(([name, stack]) => [name, stackStep(stack)])),
   services: {
-    command: npm(`test:services -- ${RELEASE_SPECS} --testPathIgnorePatterns ${Object.values(releaseStacks).map(pathsOf).join(' ')}`),
+    command: npm(
+      `test:services -- ${RELEASE_SPECS} --testPathIgnorePatterns ${OBSERVED} ${Object.values(releaseStacks).map(pathsOf).join(' ')}`,
+    ),
     inputs: databaseTests,
   },
   apache: {
