@@ -1,7 +1,7 @@
 // Checks `nest build`, `nest start` and `nest start --watch` for each application of nest-cli.json, in a clone that is installed but not built.
 // Usage: node scripts/checks/nest-cli.mjs [application]
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdtempSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { commitCopy } from '../ci/work-tree.mjs';
@@ -20,6 +20,15 @@ const starts = {
   console: { flags: `--port ${port} --namesrvAddr 127.0.0.1:${await freePort()}`, pages: ['/'] },
   'sample-order': { flags: '', pages: ['/', '/console/'], entryFolder: 'apps/sample-order/demo' },
 };
+
+/** Copying is faster than a second `npm ci`. The links to the workspaces are relative, so they lead into the clone. */
+async function copyInstalledPackages() {
+  await run(process.execPath, ['scripts/prepare.mjs', 'install']);
+  const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
+  const workspaces = Object.keys(packages).filter((path) => !path.includes('node_modules/'));
+  for (const folder of workspaces.map((path) => join(path, 'node_modules')).filter(existsSync))
+    await run('cp', ['-a', folder, join(cwd, folder)]);
+}
 
 async function textOf(url) {
   const response = await fetch(url, { headers: { Connection: 'close' } });
@@ -51,7 +60,7 @@ async function checkStart(name, sourceRoot, isWatching) {
 }
 
 try {
-  await run('npm', ['ci', '--prefer-offline', '--no-audit', '--no-fund'], { cwd });
+  await copyInstalledPackages();
   for (const [name, { type, sourceRoot }] of Object.entries(JSON.parse(readFileSync('nest-cli.json', 'utf8')).projects)) {
     if (type !== 'application' || name !== (process.argv[2] ?? name)) continue;
     // `nest start` builds the application as `nest build` does.
