@@ -1,7 +1,7 @@
 import type { Tag } from './plan.js';
 
-/** `slow` has a long first call, `flaky` fails twice, `failing` always fails, and `poisonous` kills its process. */
-type Nature = 'good' | 'slow' | 'flaky' | 'failing' | 'poisonous';
+/** `slow` has a long first call, `flaky` fails twice, `failing` always fails, `poisonous` kills its process, and `rejected` succeeds only when it is resent. */
+type Nature = 'good' | 'slow' | 'flaky' | 'failing' | 'poisonous' | 'rejected';
 
 /** A message as its producer knows it. */
 export interface Sent {

@@ -10,6 +10,9 @@ const BROKERS_MAX = 3;
 const BROKER_PORT = 10_911;
 /** A reset goes back to this long after the first send. */
 const RESET_TO_MS = 1500;
+const LONG_DOWN_MS = 26_000;
+/** Long enough for the slower broker to have given up its address. */
+const EXCHANGE_MS = 6000;
 
 /** What an event can act on. */
 export interface Stage {
@@ -94,6 +97,29 @@ async function restartDuringSlowCalls(stage: Stage): Promise<void> {
   network.heal();
 }
 
+/** The broker goes away while a message is in a call that will fail, and stays away for longer than a retry takes. */
+async function restartDuringFailures(stage: Stage): Promise<void> {
+  const { brokers, fleet, plan, world, pause } = stage;
+  const { random } = world.network;
+  await sendBacklog(stage, 1, { nature: 'failing', tag: 'paid' });
+  await pause(random.below(plan.callMs + 100));
+  const how = pick(random, ['stop', 'kill'] as const);
+  world.note(`BROKER ${how}`);
+  fleet.noteBrokerFault(how);
+  pick(random, brokers).interrupt(how, LONG_DOWN_MS);
+}
+
+/** As containers that are recreated together. The consumers keep their routes for up to 30 s. */
+async function exchangeAddresses(stage: Stage): Promise<void> {
+  const { brokers, fleet, when } = stage;
+  const [first, second] = brokers as [SingleBroker, SingleBroker];
+  await when(() => first.isReady && second.isReady);
+  fleet.noteBrokerFault('stop');
+  for (const broker of [first, second]) broker.interrupt('stop', EXCHANGE_MS);
+  [first.host, second.host] = [second.host, first.host];
+  await sendBacklog(stage, 40);
+}
+
 /** In half of the cases the queues have just moved, and no message has ended the pulls of their former owner. */
 async function reset({ plan, fleet, shop, world, pause }: Stage): Promise<void> {
   const { random } = world.network;
@@ -162,6 +188,8 @@ export const events: Record<EventName, (stage: Stage) => Promise<unknown> | void
   },
   'slow calls': sendSlowMessages,
   'restart during slow calls': restartDuringSlowCalls,
+  'restart during failures': restartDuringFailures,
+  'exchanged addresses': exchangeAddresses,
   reset,
   backlog: (stage) => sendBacklog(stage, 120),
   'failing key': ({ shop, world }) => shop.send({ nature: 'failing', tag: pick(world.network.random, ['paid', 'refunded'] as const) }),

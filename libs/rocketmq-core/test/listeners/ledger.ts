@@ -1,6 +1,6 @@
 import { describeEntry, Entry, missesReset, type Sent, settledMs } from './entry.js';
 import { OrderCheck } from './order.js';
-import type { Plan, Tag } from './plan.js';
+import { type Plan, retriesMsOf, type Tag } from './plan.js';
 import type { World } from './servers.js';
 
 /** An event can move queues for this long: members find a new queue within 30 s, and the locks of a dead member last for 60 s. */
@@ -13,7 +13,7 @@ export class Ledger {
   private subscribed: ReadonlySet<Tag> = new Set();
 
   constructor(
-    plan: Plan,
+    private readonly plan: Plan,
     private readonly world: World,
   ) {
     this.order = new OrderCheck(plan, world);
@@ -69,8 +69,12 @@ export class Ledger {
     const entry = this.entry(id);
     entry.givenUpMs = Math.min(entry.givenUpMs, atMs);
     entry.lastGivenUpMs = Math.max(entry.lastGivenUpMs, atMs);
-    if (entry.isOwed && entry.sent.nature !== 'poisonous' && !entry.hasUsedAttempts)
-      this.world.fail(`${describeEntry(entry)} is given up without a cause: ${reason}`);
+    const { nature, sentMs } = entry.sent;
+    if (!entry.isOwed || nature === 'poisonous' || nature === 'rejected') return;
+    if (!entry.hasUsedAttempts) this.world.fail(`${describeEntry(entry)} is given up without a cause: ${reason}`);
+    // redelivery.md: "A broker that is away or refuses the copy costs the message no attempt."
+    else if (!this.plan.isBroadcasting && atMs - sentMs < retriesMsOf(this.plan))
+      this.world.fail(`${describeEntry(entry)} is a dead letter earlier than its policy allows, after ${Math.round(atMs - sentMs)} ms`);
   }
 
   failAsPending(what: string, pending = this.pending): void {

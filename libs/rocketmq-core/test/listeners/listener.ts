@@ -1,6 +1,7 @@
 import type { ConsumeContext, PushConsumerOptions, ReceivedMessage } from '../../src/client/index.js';
 import { sleep } from '../../src/runtime/index.js';
 import type { SimulatedProcess } from '../../testing/scheduler.js';
+import type { Entry } from './entry.js';
 import type { Ledger } from './ledger.js';
 import { type Plan, type Release, RETRIES_MAX } from './plan.js';
 import type { World } from './servers.js';
@@ -20,6 +21,9 @@ interface ListenerParts {
   readonly isDependencyDown: () => boolean;
   readonly crash: () => void;
 }
+
+const succeeds = ({ sent: { nature }, failureCount }: Entry) =>
+  nature === 'flaky' ? failureCount >= FLAKY_FAILURES : nature !== 'failing' && nature !== 'poisonous';
 
 function useAttempt({ ledger, plan, release }: ListenerParts, message: ReceivedMessage): void {
   const entry = ledger.entry(idOf(message.body));
@@ -55,18 +59,16 @@ export function listenerOf(parts: ListenerParts): NonNullable<PushConsumerOption
     const { nature, tag } = entry.sent;
     // As Nest does with the retry of a tag whose last subscriber has left.
     if (!release.tags.includes(tag)) return { deadLetter: true, reason: 'no listener' } as const;
+    if (nature === 'rejected' && !message.properties.has('redrivenFrom')) return { deadLetter: true, reason: 'rejected' } as const;
     if (parts.isDependencyDown()) {
       if (context.reportOutage?.(message, OUTAGE) === true) return { retry: true } as const;
-    } else if (
-      !isBehindFailure &&
-      (nature === 'good' || nature === 'slow' || (nature === 'flaky' && entry.failureCount >= FLAKY_FAILURES))
-    ) {
+    } else if (!isBehindFailure && succeeds(entry)) {
       entry.successesMs.push(clock.monotonic());
       if (context.isAborted === true) entry.lateCount += 1;
       return undefined;
     }
     useAttempt(parts, message);
-    return { retry: true } as const;
+    return { retry: true, delayMs: plan.retryDelayMs } as const;
   };
 
   return async (messages, context) => {

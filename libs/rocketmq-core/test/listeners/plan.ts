@@ -4,7 +4,10 @@ import { pick } from '../simulation/faults.js';
 
 export const TOPIC = 'orders';
 export const GROUP = 'billing';
-export const DELAY_LEVELS = '1s 2s 3s 5s';
+/** Default retries begin at the third level. The second is for `LONG_RETRY_MS`. */
+export const DELAY_LEVELS = '1s 12s 3s 5s';
+/** Well above the 5 s after which a consumer repeats a hand-back. */
+const LONG_RETRY_MS = 12_000;
 export const RETRIES_MAX = 4;
 const TIMEOUT_MS = 21_000;
 
@@ -40,7 +43,7 @@ const mainEvents = [
   'outage',
 ] as const;
 const addedEvents = ['slow calls', 'restart during slow calls', 'reset'] as const;
-export const eventNames = [...mainEvents, ...addedEvents];
+export const eventNames = [...mainEvents, ...addedEvents, 'restart during failures', 'exchanged addresses'] as const;
 export type EventName = (typeof eventNames)[number];
 
 export type Tag = 'paid' | 'refunded' | 'shipped' | 'ignored';
@@ -63,6 +66,14 @@ export interface Plan {
   readonly hasReplicas: boolean;
   readonly hasKeyedProducers: boolean;
   readonly hasRequests: boolean;
+  /** Whether retention has deleted the first message of each queue before the group starts. */
+  readonly hasExpiredStart: boolean;
+  /** Whether the run ends with dead letters that are resent. */
+  readonly hasResend: boolean;
+  /** At the start. */
+  readonly brokerCount: number;
+  /** The delay that the listener requests for each retry. By default it requests none. */
+  readonly retryDelayMs: number | undefined;
   readonly memberCount: number;
   readonly queueCount: number;
   readonly batchSize: number;
@@ -99,10 +110,18 @@ export function planOf(seed: number, random: Random): Plan {
   // The timeout is longer than any freeze of a process, so only slow calls reach it.
   const timeout = slowCallMs > TIMEOUT_MS && { consumeTimeoutMs: TIMEOUT_MS };
   const timed = (release: Release) => ({ ...release, options: { ...release.options, ...timeout } });
-  return { ...plan, old: timed(plan.old), next: timed(plan.next), events, slowCallMs, heedsSignal: random.below(2) === 0 };
+  const heedsSignal = random.below(2) === 0;
+  const insert = (name: EventName) => events.splice(random.below(events.length + 1), 0, name);
+  const retryDelayMs = random.below(5) === 0 ? LONG_RETRY_MS : undefined;
+  if (retryDelayMs !== undefined) insert('restart during failures');
+  const hasExchange = !plan.hasReplicas && random.below(5) === 0;
+  if (hasExchange) insert('exchanged addresses');
+  const hasResend = plan.order !== 'none' && !plan.isBroadcasting && random.below(3) === 0;
+  const later = { events, slowCallMs, heedsSignal, retryDelayMs, hasResend, brokerCount: hasExchange || hasResend ? 2 : 1 };
+  return { ...plan, old: timed(plan.old), next: timed(plan.next), ...later };
 }
 
-function mainPlanOf(seed: number, random: Random): Omit<Plan, 'slowCallMs' | 'heedsSignal'> {
+function mainPlanOf(seed: number, random: Random): Omit<Plan, 'slowCallMs' | 'heedsSignal' | 'retryDelayMs' | 'hasResend' | 'brokerCount'> {
   const mode = pick(random, random.below(2) === 0 ? clustered : modeNames);
   const isBroadcasting = !clustered.includes(mode);
   const nextMode = !isBroadcasting && random.below(4) === 0 ? pick(random, clustered) : mode;
@@ -136,6 +155,8 @@ function mainPlanOf(seed: number, random: Random): Omit<Plan, 'slowCallMs' | 'he
     hasReplicas,
     hasKeyedProducers: seed % 4 === 2,
     hasRequests: seed % 7 === 2,
+    // Half of all seeds, none of which has a replica set.
+    hasExpiredStart: [1, 3, 4, 7, 9].includes(seed % 10),
     memberCount: 1 + random.below(3),
     queueCount: 1 + random.below(4),
     batchSize,
@@ -144,6 +165,14 @@ function mainPlanOf(seed: number, random: Random): Omit<Plan, 'slowCallMs' | 'he
     rateLimit,
     events: eventsOf(random, hasReplicas),
   };
+}
+
+/** The least time that all retries of a message take, whichever release handles each of them. */
+export function retriesMsOf({ old, next, retryDelayMs }: Plan): number {
+  // ordering.md: "The pause before a retry starts at 1 s". redelivery.md: "The first retry uses level 3".
+  const pauseMs = ({ options }: Release, at: number) =>
+    retryDelayMs ?? (options.orderly === true ? 1000 * 2 ** at : at === 0 ? 3000 : 5000);
+  return Array.from({ length: RETRIES_MAX }, (_, at) => Math.min(pauseMs(old, at), pauseMs(next, at))).reduce((sum, ms) => sum + ms);
 }
 
 /** Keyed producers need a further broker, which is worth its cost only if a broker goes away. */

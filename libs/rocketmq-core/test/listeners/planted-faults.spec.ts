@@ -24,6 +24,10 @@ const knownSeeds: Record<Exclude<PlantedFault, keyof typeof orderSeeds>, number>
   'keys follow the route while a broker is away': 22,
   'a new producer does not learn of a broker that is away': 22,
   'a broker hands out a popped queue again right after a crash': 53,
+  'dead letters go to any broker, and are resent broker by broker': 22,
+  'a message that no broker takes back uses an attempt every five seconds': 718,
+  'a broker serves a request that names another broker': 609,
+  'a new group reads the end of an old queue after its start': 14,
 };
 const known = [...Object.entries(orderSeeds), ...sampleOf(Object.entries(knownSeeds), sizes.plantedFaultsOneIn)] as [
   PlantedFault,

@@ -1,3 +1,4 @@
+import { Broker } from '../../src/broker/index.js';
 import { SavedLocks } from '../../src/broker/clients/saved-locks.js';
 import { SavedParties } from '../../src/broker/clients/saved-parties.js';
 import { OrderedPops } from '../../src/broker/pop/ordered-pops.js';
@@ -9,6 +10,9 @@ import { DeliveryRun } from '../../src/client/consumer/push/delivery/delivery-ru
 import { ProcessQueue } from '../../src/client/consumer/push/delivery/process-queue.js';
 import { RateLimiter } from '../../src/client/consumer/push/delivery/rate-limiter.js';
 import { Forwarder } from '../../src/client/consumer/push/forwarding/forwarder.js';
+import { Redelivery } from '../../src/client/consumer/push/delivery/redelivery.js';
+import { RedriveRun } from '../../src/client/dead-letters/redrive-run.js';
+import { ConsumerLifecycle } from '../../src/client/consumer/consumer-lifecycle.js';
 import { FirstQueues } from '../../src/client/consumer/start-position.js';
 import { BrokerCalls } from '../../src/client/instance/calls.js';
 import { KeyQueues } from '../../src/client/instance/key-queues.js';
@@ -52,7 +56,54 @@ function forgetMembersAtRestart(): () => void {
   return () => undos.forEach((undo) => undo());
 }
 
+function scatterDeadLetters(): () => void {
+  const undos = [
+    patch(Redelivery, (original) => ({
+      sendToRetryTopic(...[failed, form]: Parameters<Redelivery['sendToRetryTopic']>) {
+        return original['sendToRetryTopic'].call(this, failed, form, 'any');
+      },
+    })),
+    patch(RedriveRun, (original) => ({
+      async oldestOf(...[cursors]: Parameters<RedriveRun['oldestOf']>) {
+        for (const cursor of cursors) {
+          const next = await original['oldestOf'].call(this, [cursor]);
+          if (next !== undefined) return next;
+        }
+        return undefined;
+      },
+    })),
+  ];
+  return () => undos.forEach((undo) => undo());
+}
+
 export const plantedFaults = {
+  'dead letters go to any broker, and are resent broker by broker': {
+    plant: scatterDeadLetters,
+    canShow: ({ hasResend }) => hasResend,
+    finding: /after a resend/,
+  },
+  'a message that no broker takes back uses an attempt every five seconds': {
+    plant: () =>
+      patch(ConcurrentDelivery, () => ({
+        keep(...[processQueue, cached]: Parameters<ConcurrentDelivery['keep']>) {
+          cached.localFailures += 1;
+          this['parts'].clock.after(5000, () => this.submit(processQueue, [cached]));
+        },
+      })),
+    canShow: ({ old, events, brokerCount }) => old.mode === 'unordered' && brokerCount === 1 && events.includes('restart during failures'),
+    finding: /earlier than its policy allows/,
+  },
+  'a broker serves a request that names another broker': {
+    plant: () => patch(Broker, () => ({ serviceCheck: () => ({}) })),
+    canShow: ({ old, events, callMs }) => old.mode === 'unordered' && callMs > 1000 && events.includes('exchanged addresses'),
+    finding: LOSS,
+  },
+  'a new group reads the end of an old queue after its start': {
+    plant: () => patch(ConsumerLifecycle, () => ({ storeStarts: () => Promise.resolve() })),
+    canShow: ({ old, hasExpiredStart, isBroadcasting }) =>
+      hasExpiredStart && !isBroadcasting && old.options.consumeFromWhere === 'CONSUME_FROM_LAST_OFFSET',
+    finding: LOSS,
+  },
   'the list of a new broker is taken for the whole group': {
     plant: () =>
       patch(BrokerPeers, (original) => ({

@@ -3,12 +3,13 @@ import { MemoryNetwork } from '../../testing/memory-network.js';
 import { Scheduler } from '../../testing/scheduler.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
 import { pick } from '../simulation/faults.js';
+import { ageTopic, TOPIC_AGE_MS } from './aged-topic.js';
 import { createQueues, events, type Stage } from './events.js';
 import { Fleet } from './fleet.js';
 import { KeyedProducers } from './keyed-producers.js';
-import type { Entry } from './entry.js';
+import { describeEntry, type Entry } from './entry.js';
 import { idOf } from './listener.js';
-import { type EventName, GROUP, type Plan, planOf, runsKeyedProducers, TOPIC } from './plan.js';
+import { type EventName, GROUP, type Plan, planOf, retriesMsOf, runsKeyedProducers, TOPIC } from './plan.js';
 import { ReplicaSet, SingleBroker, startNameServer, timestampOf, type World } from './servers.js';
 import { keys, Shop } from './shop.js';
 
@@ -24,14 +25,13 @@ const SEND_PAUSE_MAX_MS = 1000;
 const CHECK_PERIOD_MS = 1000;
 /** The longest wait that the manual names, 60 s for the locks and the messages of a dead member, and one poll of the routes. */
 const RECOVERY_MS = 90_000;
-/** The pauses between all attempts of an ordered message. */
-const RETRIES_MS = 15_000;
-/** Far below `RETRIES_MS`. */
+/** Far below the pauses between all attempts of an ordered message. */
 const OTHER_KEYS_MS = 8000;
 const EVENTS_MAX_MS = 600_000;
 /** The manual allows 8 crashes for each poisonous message. A restart of its broker begins the count again. */
 const CRASHES_MAX = 8;
 const CONCURRENCY = 20;
+const [RESENT_KEYS, RESENT_STEPS] = [3, 4];
 
 /** The life of one group under one seed: overlapping events under load, and then the checks. */
 export class Scenario {
@@ -74,8 +74,8 @@ export class Scenario {
 
   async run(): Promise<RunResult> {
     const { plan, fleet } = this.stage;
-    const phases = [() => this.start(), () => this.disturb(), () => this.drain(), () => this.failOneKey(), () => this.check()];
-    for (const phase of phases) if (this.violation === undefined) await phase();
+    for (const phase of ['start', 'disturb', 'drain', 'failOneKey', 'check', 'resend'] as const)
+      if (this.violation === undefined) await this[phase]();
     fleet.stop();
     const fingerprint = `${this.scheduler.eventCount} ${fleet.ledgers.map(({ callCount }) => callCount).join()}`;
     return { violation: this.violation, plan, fingerprint };
@@ -85,12 +85,20 @@ export class Scenario {
     const { stage, scheduler } = this;
     const { plan, world, fleet, shop, brokers } = stage;
     await scheduler.until(startNameServer(world));
-    const broker = plan.hasReplicas ? new ReplicaSet(world) : new SingleBroker('broker-0', '10.0.4.1', world);
-    brokers.push(broker);
+    const agoMs = plan.hasExpiredStart ? TOPIC_AGE_MS : 0;
+    const single = (at: number) => new SingleBroker(`broker-${at}`, `10.0.4.${at + 1}`, world, agoMs);
+    const broker = plan.hasReplicas ? new ReplicaSet(world) : single(0);
+    brokers.push(broker, ...(plan.brokerCount > 1 ? [single(1)] : []));
     await scheduler.until(shop.start());
-    await scheduler.until(createQueues(stage, broker, plan.queueCount));
+    for (const one of brokers) await scheduler.until(createQueues(stage, one, plan.queueCount));
+    if (plan.hasExpiredStart) await scheduler.until(ageTopic(stage));
     if (fleet.requests !== undefined) await scheduler.until(fleet.requests.start(broker.name));
     for (let count = 0; count < plan.memberCount; count += 1) fleet.add(plan.old);
+    if (plan.hasExpiredStart) {
+      // The first member to have started is owed everything from this instant on.
+      await scheduler.advance(RECOVERY_MS, () => fleet.members.some(({ state }) => state === 'joined'));
+      for (const key of keys.slice(0, 4)) void shop.send({ key, tag: 'paid', nature: 'good' });
+    }
     await scheduler.until(stage.when(() => fleet.isSteady));
     await this.advance(1000);
     void this.sendSteadily();
@@ -129,14 +137,22 @@ export class Scenario {
 
   /** An upper estimate of the time that the listeners of one member need for these messages. */
   private workMs(pending: readonly Entry[]): number {
-    const { old, next, callMs, slowCallMs, batchSize, rateLimit, span } = this.stage.plan;
+    const { old, next, callMs, slowCallMs, batchSize, rateLimit, span, retryDelayMs } = this.stage.plan;
+    const retriesMs = retriesMsOf(this.stage.plan);
     const isOrdered = [old, next].some(({ options }) => options.orderly === true);
     const releases = this.stage.fleet.members.map(({ release }) => release);
     const eachMs = ({ sent: { tag, nature } }: Entry) => {
       // An unordered queue forwards only four messages at a time.
       const isForwarded = releases.some(({ tags }) => !tags.includes(tag));
       const parallel = isOrdered ? 1 : isForwarded ? 2 : Math.min(CONCURRENCY, span / 4);
-      const pausesMs = { good: 0, slow: slowCallMs, flaky: 3000, failing: RETRIES_MS, poisonous: RETRIES_MS }[nature];
+      const pausesMs = {
+        good: 0,
+        slow: slowCallMs,
+        flaky: 2 * (retryDelayMs ?? 1500),
+        failing: retriesMs,
+        poisonous: retriesMs,
+        rejected: 0,
+      }[nature];
       return (1.5 * callMs + (batchSize > 1 ? 200 : 0) + 20) / parallel + (rateLimit === undefined ? 0 : 100) + pausesMs;
     };
     return pending.reduce((sum, entry) => sum + eachMs(entry), 0);
@@ -194,6 +210,31 @@ export class Scenario {
     const { fleet } = this.stage;
     await this.readDeadLetters();
     for (const ledger of fleet.ledgers) ledger.check(fleet.disturbancesMs);
+  }
+
+  /** dead-letters.md: "The resent messages of a key therefore keep their order". */
+  private async resend(): Promise<void> {
+    const { plan, fleet, shop, world } = this.stage;
+    const [ledger] = fleet.ledgers;
+    if (!plan.hasResend || ledger === undefined) return;
+    const lanes = keys.slice(0, RESENT_KEYS).map((key) => ({ key, entries: [] as Entry[] }));
+    for (let step = 0; step < RESENT_STEPS; step += 1)
+      for (const { key, entries } of lanes) {
+        await this.scheduler.until(shop.send({ key, tag: 'paid', nature: 'rejected' }));
+        entries.push(ledger.entry(shop.lastId));
+      }
+    await this.drain();
+    const all = lanes.flatMap(({ entries }) => entries).filter(({ givenUpMs }) => givenUpMs < Infinity);
+    const redrive = shop.client.deadLetters().redrive(GROUP, { to: 'topic', select: ({ reason }) => reason === 'rejected' });
+    const { error } = await this.scheduler.until(redrive);
+    const missing = () => all.filter(({ successesMs }) => successesMs.length === 0);
+    if (!(await this.scheduler.advance(RECOVERY_MS, () => missing().length === 0)))
+      ledger.failAsPending(`the resend does not arrive (${error?.message ?? 'no error'})`, missing());
+    for (const { entries } of lanes) {
+      const resent = entries.filter((entry) => all.includes(entry));
+      const early = resent.find(({ lastEnd }, at) => lastEnd < (resent[at - 1]?.lastEnd ?? 0));
+      if (early !== undefined) world.fail(`${describeEntry(early)} overtakes an earlier message of its key after a resend`);
+    }
   }
 
   private async readDeadLetters(): Promise<void> {

@@ -11,11 +11,12 @@ import { DELAY_LEVELS } from './plan.js';
 const NAME_SERVER_HOST = '10.0.2.1';
 const NAMESRV = `${NAME_SERVER_HOST}:9876`;
 const STOP_DEADLINE_MS = 5000;
+export const SEGMENT_SIZE = 64 * 1024;
 const brokerConfig = {
   namesrvAddr: NAMESRV,
   allowAnonymous: true,
   storePathRootDir: '/store',
-  mappedFileSizeCommitLog: 64 * 1024,
+  mappedFileSizeCommitLog: SEGMENT_SIZE,
   mappedFileSizeConsumeQueue: 20 * 256,
   maxHashSlotNum: 16,
   maxIndexNum: 4096,
@@ -56,6 +57,7 @@ export interface BrokerSite {
   interrupt(how: 'stop' | 'kill', downMs: number): void;
 }
 
+/** A new `host` applies from the next start. With `firstStartAgoMs`, the first process runs in the past. */
 export class SingleBroker implements BrokerSite {
   isReady = false;
   private files = new MemoryFileSystem();
@@ -63,22 +65,27 @@ export class SingleBroker implements BrokerSite {
 
   constructor(
     readonly name: string,
-    private readonly host: string,
+    public host: string,
     private readonly world: World,
+    firstStartAgoMs = 0,
   ) {
-    this.start();
+    this.start(firstStartAgoMs);
   }
 
   get hosts(): string[] {
     return [this.host];
   }
 
+  get store() {
+    return this.running?.broker['parts'].store;
+  }
+
   interrupt(how: 'stop' | 'kill', downMs: number): void {
-    const { running, world } = this;
+    const { running, world, host } = this;
     if (running === undefined || !this.isReady) return;
     this.isReady = false;
     const exit = () => {
-      world.network.kill(this.host, running.clock);
+      world.network.kill(host, running.clock);
       this.files = this.files.restart();
       world.network.scheduler.after(downMs, () => this.start());
     };
@@ -86,8 +93,9 @@ export class SingleBroker implements BrokerSite {
     else void running.broker.stop(STOP_DEADLINE_MS).then((): Timer => running.clock.after(0, exit));
   }
 
-  private start(): void {
+  private start(agoMs = 0): void {
     const runtime = runtimeOf(this.world, this.host, this.files);
+    runtime.clock.jump(-agoMs);
     const broker = new Broker({ ...runtime, config: { ...brokerConfig, brokerName: this.name, bindAddress: this.host } });
     this.running = { broker, clock: runtime.clock };
     broker.start().then(

@@ -32,6 +32,10 @@ export class Shop {
     this.client = clientOf(runtimeOf(world, HOST), HOST, { pollNameServerIntervalMs: 3000 });
   }
 
+  get lastId(): number {
+    return this.count;
+  }
+
   async start(): Promise<void> {
     await this.client.start();
     this.producer = this.client.transactionProducer({
