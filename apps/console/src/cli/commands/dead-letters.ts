@@ -11,7 +11,6 @@ import { bodyOf } from './message-report.js';
 import { dateOf } from './rows.js';
 
 const PAGE_SIZE = 32;
-const AGED_RISK = 'Their idempotency keys may have expired, so other groups that consume the topic may handle them a second time';
 
 const filterOptions = {
   id: optional('', listOf(name), 'select only messages with these comma-separated ids'),
@@ -118,6 +117,12 @@ const printDeadLetter = defineCommand({
   },
 });
 
+function warnOfAge({ output }: Session, count: number | undefined): void {
+  if (count === undefined) return;
+  const risk = 'Other groups of the topic may handle such a message a second time if its idempotency key has expired';
+  output.note(`warning: ${count} of the messages ${count === 1 ? 'is' : 'are'} more than a day old. ${risk}`);
+}
+
 const resendDeadLetter = defineCommand({
   name: 'resendDeadLetter',
   summary: 'Resend dead letters',
@@ -160,8 +165,7 @@ const resendDeadLetter = defineCommand({
     const { seen, redriven, left, unroutable, aged, ended, error } = await (dryRun && filter.brokerName === undefined
       ? resend()
       : changeLetters(session, { group, ...filter }, resend));
-    if (aged !== undefined)
-      session.output.note(`warning: ${aged} of the messages ${aged === 1 ? 'is' : 'are'} more than a day old. ${AGED_RISK}`);
+    warnOfAge(session, aged);
     if (error !== undefined) session.fail(error);
     return {
       seen,

@@ -20,7 +20,7 @@ import { type NextBatch, OrderedBacklog } from './ordered-backlog.js';
 import { OrderedQueue } from './ordered-queue.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 import { REPEAT_MS } from './repeat-hand-back.js';
-import type { Verdict } from './verdicts.js';
+import type { Failure, Verdict } from './verdicts.js';
 
 export interface OrderlyDeliveryParts extends DeliveryParts {
   /** Whether each sharding key of a queue has its own order. */
@@ -355,7 +355,6 @@ export class OrderlyDelivery implements Delivery {
     const { processQueue } = queue;
     const done: CachedMessage[] = [];
     let pauseMs: number | undefined;
-    let isLetterWaiting = false;
     for (const [at, cached] of run.messages.entries()) {
       while (!processQueue.dropped && !this.isOwned(queue)) await new Promise<void>((resolve) => this.doubts.push(resolve));
       if (processQueue.dropped) return;
@@ -366,22 +365,31 @@ export class OrderlyDelivery implements Delivery {
       } else if (!run.counts(verdict)) {
         pauseMs ??= cached.holdMs;
         break;
-      } else if (verdict.kind === 'retry' && failuresOf(cached) < this.parts.maxReconsumeTimes) {
-        cached.lastError = verdict.reason;
-        this.countFailure(cached, processQueue.queue);
-        pauseMs ??= suspendTime(cached.localFailures, verdict, this.parts.suspendMs);
-      } else if (!isLetterWaiting && (await this.parts.giveUp(cached, processQueue.queue, verdict.reason))) {
-        done.push(cached);
       } else {
-        // The later letters of the batch wait too, so that they are stored in order.
-        isLetterWaiting = true;
-        cached.lastFailure = verdict;
-        cached.lastError = verdict.reason;
-        pauseMs ??= REPEAT_MS;
+        const ownPauseMs = await this.settleFailure(run, cached, verdict);
+        if (ownPauseMs === undefined) done.push(cached);
+        pauseMs ??= ownPauseMs;
       }
     }
     this.complete(queue, backlog, done);
     this.suspend(queue, backlog, pauseMs);
+  }
+
+  /** @returns the pause that the message needs, or undefined when it has been given up */
+  private async settleFailure(run: DeliveryRun, cached: CachedMessage, failure: Failure): Promise<number | undefined> {
+    const { queue } = run.processQueue;
+    const isRetried = failure.kind === 'retry' && failuresOf(cached) < this.parts.maxReconsumeTimes;
+    // The letters of a batch wait behind one that no broker has accepted, so that they are stored in order.
+    const mayGiveUp = !isRetried && run.messages.every(({ lastFailure }) => lastFailure === undefined);
+    if (mayGiveUp && (await this.parts.giveUp(cached, queue, failure.reason))) return undefined;
+    cached.lastError = failure.reason;
+    if (!isRetried) {
+      cached.lastFailure = failure;
+      return REPEAT_MS;
+    }
+    cached.localFailures += 1;
+    this.parts.retrying?.(cached, queue);
+    return suspendTime(cached.localFailures, failure, this.parts.suspendMs);
   }
 
   private async giveUpAgain(queue: OrderedQueue, backlog: OrderedBacklog, cached: CachedMessage): Promise<void> {
@@ -394,11 +402,6 @@ export class OrderlyDelivery implements Delivery {
   private suspend(queue: OrderedQueue, backlog: OrderedBacklog, pauseMs: number | undefined): void {
     if (pauseMs !== undefined) backlog.pause(this.parts.clock, pauseMs, () => this.wake(queue, backlog));
     if (queue.isClosing) backlog.cancelTimers();
-  }
-
-  private countFailure(cached: CachedMessage, queue: MessageQueue): void {
-    cached.localFailures += 1;
-    this.parts.retrying?.(cached, queue);
   }
 
   private endDoubts(): void {

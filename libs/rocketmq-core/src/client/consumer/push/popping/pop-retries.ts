@@ -27,29 +27,35 @@ export interface PopRetryParts {
  * @returns false when the message is still held, so that the hand-back can be repeated
  */
 export async function retryPopped(leased: LeasedMessage, failed: FailedMessage & Failure, parts: PopRetryParts): Promise<boolean> {
-  const { settings, leaseCalls, redelivery, logger } = parts;
+  const { settings, redelivery } = parts;
   const next = nextDelivery(settings, failuresOf(failed) + 1, failed, await redelivery.limitOf(failed));
   if (leased.isHandedBack) return true;
   leased.isHandedBack = true;
   // Apache's retry copy does not name its first topic, and neither would a dead letter that the broker makes of it.
   const lacksOrigin = leased.lease.handle.retryFlag !== 0 && !failed.message.properties.has(PropertyName.RETRY_TOPIC);
   if (next.kind === 'retry' && (lacksOrigin || !isFilteredAgain(failed, parts))) {
-    try {
-      await leaseCalls.change(leased.lease, next.afterMs);
-      return true;
-    } catch (error) {
-      const about = { group: settings.group, messageId: messageIdOf(failed.message), error: messageOf(error) };
-      logger.log(levelOfRepeated(error), 'failed to set the retry delay of a message', about);
-      if (isOperationFailed(error) && error.retriable) return (leased.isHandedBack = false);
-      // A time beyond the broker's timer is refused. The retry topic of the group then has the longest delay level for it.
-      if (!isTimeRefused(error)) return true;
-    }
+    const outcome = await delay(leased, next.afterMs, parts);
+    if (outcome === 'unanswered') leased.isHandedBack = false;
+    // The retry topic of the group has the longest delay level for a time beyond the broker's timer.
+    if (outcome !== 'too long' || lacksOrigin) return leased.isHandedBack;
   }
-  if (lacksOrigin && next.kind === 'retry') return true;
   const isCopied = await (lacksOrigin ? redelivery.giveUp(failed) : redelivery.handBack(failed));
   // The original is acknowledged once it has a copy, and stays leased until then.
   leased.isHandedBack = false;
   return isCopied;
+}
+
+/** @returns `settled` also when a repetition would not help */
+async function delay({ lease }: LeasedMessage, delayMs: number, parts: PopRetryParts): Promise<'settled' | 'unanswered' | 'too long'> {
+  try {
+    await parts.leaseCalls.change(lease, delayMs);
+    return 'settled';
+  } catch (error) {
+    const about = { group: parts.settings.group, messageId: messageIdOf(lease.message), error: messageOf(error) };
+    parts.logger.log(levelOfRepeated(error), 'failed to set the retry delay of a message', about);
+    if (isOperationFailed(error) && error.retriable) return 'unanswered';
+    return isTimeRefused(error) ? 'too long' : 'settled';
+  }
 }
 
 const isTimeRefused = (error: unknown): boolean => isCallRefused(error) && !isLeaseGone(error) && !error.retriable;
