@@ -62,6 +62,14 @@ describe('a POP row', () => {
     expect([offsets.query(position), offsets.popRows.leaseCount, restored.find(5, 4000)?.queueOffset]).toEqual([2, 2, 5]);
   });
 
+  it("does not count the expiry of a push consumer's lease after a restart", () => {
+    const { offsets, row, leases } = popped([1, 2]);
+    leases[0].holder = 'push';
+    const restored = offsets.popRows.put(position, row.saved());
+    for (const lease of restored.leases()) restored.expire(lease);
+    expect([...restored.leases()]).toMatchObject([{ state: 'due', nextCount: 0 }, { state: 'copying' }]);
+  });
+
   it('is dropped by any other commit, and then moves the offset no more', () => {
     const { offsets, row, leases } = popped([1, 2]);
     offsets.commit(position, 0);
