@@ -129,7 +129,7 @@ export const searches = {
   simulation: search('simulation', count(2, 20, 120), 600, [12_064, 877_332_374]),
   /** For each lasting fault. */
   relay: search('outbox relay', count(1, 1, 10), 5),
-  /** 2, 51 and 71 also find the planted faults of order and delivery. Faults that have tests of their own are repeated only in the long run. */
+  /** Faults that have tests of their own are repeated only in the long run. */
   listeners: search('listeners', count(2, 4, 200), 600, [
     51,
     71,

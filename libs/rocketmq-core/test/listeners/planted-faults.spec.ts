@@ -5,18 +5,18 @@ import type { tasks } from './tasks.js';
 
 /** CI tries each of these, and a sample of the others. */
 const orderSeeds = {
-  'a broker forgets its queue locks when it restarts': 71,
-  'a transactional send does not wait for its commit': 2,
+  'a broker forgets its queue locks when it restarts': 161,
+  'a transactional send does not wait for its commit': 5,
   'a call that returns on its signal consumes its message': 2,
-  'an abandoned pull takes a reset after a rebalance': 51,
+  'an abandoned pull takes a reset after a rebalance': 343,
 };
 /** For each fault a seed that finds it. A change of the product can give a seed another course; the test then searches for a new one. */
 const knownSeeds: Record<Exclude<PlantedFault, keyof typeof orderSeeds>, number> = {
-  'the list of a new broker is taken for the whole group': 55,
-  'the members are forgotten when a broker restarts': 71,
+  'the list of a new broker is taken for the whole group': 18,
+  'the members are forgotten when a broker restarts': 3,
   'the next owner of a queue repeats its requests': 51,
-  'a stopping member keeps its queues during a slow request': 51,
-  'every suspect of a crash runs alone': 676,
+  'a stopping member keeps its queues during a slow request': 23,
+  'every suspect of a crash runs alone': 2083,
   'a new queue is read from its end': 73,
   'any number of messages can repeat behind a failing key': 348,
   'a forwarded message waits for all keys': 43,
@@ -25,7 +25,7 @@ const knownSeeds: Record<Exclude<PlantedFault, keyof typeof orderSeeds>, number>
   'a new producer does not learn of a broker that is away': 22,
   'a broker hands out a popped queue again right after a crash': 53,
   'dead letters go to any broker, and are resent broker by broker': 22,
-  'a message that no broker takes back uses an attempt every five seconds': 718,
+  'a message that no broker takes back uses an attempt every five seconds': 394,
   'a broker serves a request that names another broker': 609,
   'a new group reads the end of an old queue after its start': 14,
 };

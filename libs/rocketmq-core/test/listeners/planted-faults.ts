@@ -202,7 +202,7 @@ export const plantedFaults = {
           return original.endTransaction.call(this, address, header);
         },
       })),
-    canShow: ({ order }) => order !== 'none',
+    canShow: ({ order, hasReplicas }) => order !== 'none' && !hasReplicas,
     finding: /transactional.*(is overtaken|has the last call)/,
   },
   'a call that returns on its signal consumes its message': {
