@@ -6,7 +6,7 @@ import type { tasks } from './tasks.js';
 /** CI tries each of these, and a sample of the others. */
 const orderSeeds = {
   'a broker forgets its queue locks when it restarts': 161,
-  'a transactional send does not wait for its commit': 5,
+  'a transactional send does not wait for its commit': 9,
   'a call that returns on its signal consumes its message': 2,
   'an abandoned pull takes a reset after a rebalance': 343,
 };
