@@ -10,15 +10,19 @@ import {
   drizzleAdapter,
   mysql2Adapter,
   pgAdapter,
+  RocketMQDatabase,
   RocketMQListener,
   RocketMQListenerRegistry,
+  RocketMQTemplate,
+  TransactionEndedError,
   type DatabaseAdapter,
 } from '../src/index.js';
 import { SqlIdempotencyStore } from '../src/sql/second-database/index.js';
 import { RocketMQTestingModule } from '../testing/index.js';
 import { instrumented } from './instrumented.js';
+import { signal } from './listening.js';
 
-const { proxyOf } = instrumented();
+const { proxyOf, inRequest } = instrumented();
 
 describe('an application whose providers are proxies', () => {
   let app: INestApplicationContext;
@@ -52,6 +56,22 @@ describe('an application whose providers are proxies', () => {
 
   it('names the listeners of an application without RocketMQModule', async () => {
     expect(await start({ providers: [Billing] })).toEqual([expect.stringContaining('Billing.bill will not consume messages')]);
+  });
+
+  it('does not end the process for a send that nobody awaits and whose transaction has failed', async () => {
+    await start({ imports: [RocketMQTestingModule.forRoot({ standInDatabase: true, options: { defaults: '0.6' } })] });
+    const [database, template, refusal] = [app.get(RocketMQDatabase), app.get(RocketMQTemplate), new Error('out of stock')];
+    const failed = signal();
+    let sent: Promise<unknown> | undefined;
+    const place = () => {
+      void failed.fired.then(() => void (sent = template.send('orders', 1)));
+      throw refusal;
+    };
+    await expect(inRequest(() => database.transaction(place))).rejects.toBe(refusal);
+    failed.fire();
+    // Node reports an unhandled rejection at the end of this turn of the event loop.
+    await new Promise(setImmediate);
+    await expect(sent).rejects.toThrow(TransactionEndedError);
   });
 
   it('starts a listener once, although several providers hold its instance', async () => {
