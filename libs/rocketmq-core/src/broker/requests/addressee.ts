@@ -1,5 +1,5 @@
 import { RequestRejected } from '../../base/index.js';
-import { type Command, FrameFlag, RequestCode, ResponseCode, WRONG_BROKER_REMARK } from '../../protocol/index.js';
+import { type Command, FrameFlag, type MessageQueue, RequestCode, ResponseCode, WRONG_BROKER_REMARK } from '../../protocol/index.js';
 import type { Request } from '../../remoting/index.js';
 
 const sends: ReadonlySet<number> = new Set([RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE]);
@@ -16,6 +16,10 @@ const sends: ReadonlySet<number> = new Set([RequestCode.SEND_MESSAGE, RequestCod
 export function checkBrokerName(named: string | undefined, brokerName: string): void {
   if (named === undefined || named === brokerName || named === '') return;
   throw new RequestRejected(ResponseCode.SERVICE_NOT_AVAILABLE, `${WRONG_BROKER_REMARK}: it names ${named}, but has reached ${brokerName}`);
+}
+
+export function checkQueues(queues: readonly MessageQueue[], brokerName: string): void {
+  for (const queue of queues) checkBrokerName(queue.brokerName, brokerName);
 }
 
 /** Checks the name in the header. A one-way send is exempt: its producer would not learn of the refusal, so the message would be lost. */

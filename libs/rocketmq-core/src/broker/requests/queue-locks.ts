@@ -10,7 +10,7 @@ import {
 import type { Reply } from '../../remoting/index.js';
 import { isMaster } from '../config/broker-config.js';
 import type { LockCopies } from '../roles/assignment.js';
-import { checkBrokerName } from './addressee.js';
+import { checkQueues } from './addressee.js';
 import { decodeRequestBody } from './request-body.js';
 import { serve, type RequestParts, type Requests } from './serve.js';
 import { anyBroker, unavailable } from './served-by.js';
@@ -48,7 +48,7 @@ export const queueLockRequests = {
   LockBatchMq: serve(LockBatchMq, 'admin', anyBroker, async ({ body, peer }, { assignment, config, clock, locks, role, savedLocks }) => {
     const request = decodeRequestBody(decodeLockBatchRequestBody, body);
     const { consumerGroup: group, clientId, mqSet, onlyThisBroker } = request;
-    for (const queue of mqSet) checkBrokerName(queue.brokerName, config.brokerName);
+    checkQueues(mqSet, config.brokerName);
     const copies = onlyThisBroker ? undefined : role.lockCopies;
     const refusal = refusalOf(request, { assignment, config }) ?? doubtOf(copies);
     if (refusal !== undefined) return refusal;
