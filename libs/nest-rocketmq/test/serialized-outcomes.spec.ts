@@ -64,3 +64,32 @@ describe.each([
     expect((await fates.atLeast(2).finally(() => app.close())).toSorted()).toEqual([expected, 'dead letter'].toSorted());
   });
 });
+
+describe('a method that returns a clone of its refusal', () => {
+  let cluster: Cluster;
+  beforeAll(async () => {
+    cluster = await Cluster.start();
+  });
+  afterAll(() => cluster.stop());
+
+  it.each([
+    ['without interceptors', []],
+    ['under an interceptor', [cloning]],
+  ])('retries or rejects the message %s', async (_name, interceptors) => {
+    const topic = `cloned-${interceptors.length}`;
+    await cluster.createTopic(topic, 1);
+    const fates = new Arrivals<string>();
+    const observer: Observer = { ended: ({ fate }) => fates.add(fate) };
+    @Injectable()
+    class Listener {
+      @RocketMQListener({ topic, group: topic, consumeFrom: 'first' })
+      @UseInterceptors(...interceptors)
+      take(payload: number) {
+        return structuredClone(payload === 1 ? Retry() : Reject('no such order'));
+      }
+    }
+    const app = await cluster.application([Listener], { observers: [observer] });
+    await app.get(RocketMQTemplate).sendBatch(topic, [1, 2]);
+    expect((await fates.atLeast(2).finally(() => app.close())).toSorted()).toEqual(['dead letter', 'retry']);
+  });
+});

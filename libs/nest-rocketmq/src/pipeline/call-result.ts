@@ -3,6 +3,7 @@
 import { inspect } from 'node:util';
 import { DecodeError, HandlerTimeoutError } from '../errors.js';
 import type { CallRecord } from '../listener/call-state.js';
+import { withClonesRestored } from '../listener/cloned-refusal.js';
 import type { DeliveryEnd } from '../listener/outcome-table.js';
 import { Ack, exceptionOf, isOutcome, isRefusal, isThrownRefusal, outcomeIn, withOutcomes, type Outcome } from '../listener/outcome.js';
 
@@ -41,7 +42,7 @@ function verdictOf({ outcome, refusals, caught, payloads }: CallRecord, last: un
     if (isRefusal(one)) verdict = one;
     else if (payloads !== undefined && Array.isArray(one)) verdict = withAddedRefusals(verdict, one);
   }
-  return verdict ?? last;
+  return verdict ?? withClonesRestored(last);
 }
 
 /** A list for a batch may add failures, but cannot remove any. One that only filters or reorders the earlier outcomes changes nothing. */

@@ -2,6 +2,7 @@
 import { Inject, Optional, UseInterceptors, type NestInterceptor } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { finalize, tap, type Observable } from 'rxjs';
+import { withClonesRestored } from '../listener/cloned-refusal.js';
 import { isOutcome, outcomeIn } from '../listener/outcome.js';
 import { isRocketMQContext } from '../listener/rocketmq.context.js';
 import { currentDelivery, inDelivery } from '../listener/delivery-scope.js';
@@ -40,7 +41,7 @@ export const methodRecorder: NestInterceptor = {
       next(value: unknown) {
         settle();
         state.methodValue = value;
-        const outcome = outcomeIn(value) ?? value;
+        const outcome = outcomeIn(value) ?? withClonesRestored(value);
         if (isOutcome(outcome) || Array.isArray(outcome)) state.outcome = outcome;
         noteRefusal(state, value);
         // After an interceptor has repeated the method successfully, the delivery must fail with a rollback, or the message would be lost.

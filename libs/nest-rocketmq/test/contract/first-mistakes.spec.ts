@@ -177,7 +177,7 @@ describe('a return value that looks like a failure', () => {
       { retry: true },
       { deadLetter: true },
       'RECONSUME_LATER',
-      structuredClone(Retry()),
+      JSON.parse(JSON.stringify(Retry())),
       { retry: false },
     ];
     class Billing {
