@@ -10,7 +10,7 @@ import { entryPointsOf, pageOf } from './pages.mjs';
 const INCLUDED = { 'rocketmq-core/client': 'nest-rocketmq/core/client', 'rocketmq-console/nest': 'nest-rocketmq/console/nest' };
 /** The pages that teach the API. The others also name what is deprecated or internal. */
 const GUIDE =
-  /^(README\.md|docs\/(?!zh-CN|internals|formats|operations\/(upgrade|switching)|reference\/(compat|nest\/(deprecated|defaults))))/;
+  /^(README\.md|docs\/(?!zh-CN|internals|formats|operations\/(upgrade|older-releases|switching)|reference\/(compat|nest\/(deprecated|defaults))))/;
 
 const OPTIONS = {
   tsconfig: 'tools/site/tsconfig.api.json',
