@@ -132,7 +132,6 @@ export const searches = {
   /** Faults that have tests of their own are repeated only in the long run. */
   listeners: search('listeners', count(2, 4, 200), 600, [
     51,
-    71,
     383,
     437,
     529,
