@@ -114,7 +114,7 @@ export class TimerWheel {
   }
 
   clearAll(): void {
-    for (const { index } of [...this.slots()]) this.changed.set(index, NO_SLOT);
+    for (const { index } of [...this.filledSlots()]) this.changed.set(index, NO_SLOT);
     this.used.clear();
     this.waiting = this.hashes = 0;
   }
@@ -170,7 +170,7 @@ export class TimerWheel {
     const image = Buffer.allocUnsafeSlow(this.size);
     this.image = image.subarray(0, this.handle?.readSync(image, 0, image.length, 0));
     try {
-      for (const slot of this.slots()) this.use(slot.index, slot, slot.tick < this.tickOf(readTimeMs) ? 0 : slot.count);
+      for (const slot of this.filledSlots()) this.use(slot.index, slot, slot.tick < this.tickOf(readTimeMs) ? 0 : slot.count);
       return work();
     } finally {
       this.image = undefined;
@@ -179,11 +179,12 @@ export class TimerWheel {
 
   /** @returns time of the first tick with messages between `fromMs` and `untilMs` */
   nextAt(fromMs: number, untilMs: number): number | undefined {
-    const start = this.tickOf(fromMs);
+    if (this.used.size === 0) return undefined;
+    const from = this.tickOf(fromMs);
     const until = this.tickOf(untilMs);
-    // After a long pause, a few used slots are quicker to search than all the ticks that have passed.
-    const from = until - start > READ_SLOTS && this.used.size < READ_SLOTS ? this.firstUsedTick(start) : start;
-    const tick = until - from > this.slotCount ? this.oldestTick(from, until) : this.firstTick(from, until);
+    const turnEnd = Math.min(until, from + this.slotCount);
+    // Only a gap of more than a revolution needs a search of the whole file.
+    const tick = this.firstTick(from, turnEnd) ?? (turnEnd < until ? this.oldestTick(turnEnd, until) : undefined);
     return tick === undefined ? undefined : tick * this.precisionMs;
   }
 
@@ -195,14 +196,11 @@ export class TimerWheel {
     return from + distance;
   }
 
-  /** Within one revolution each tick has its own slot. */
+  /** Within one revolution each tick has its own slot. Only the slots that are in use are read. */
   private firstTick(from: number, until: number): number | undefined {
-    for (let tick = from; tick < until;) {
+    for (let tick = from; tick < until; tick += 1) {
       const index = tick % this.slotCount;
-      const slots = this.slotsFrom(index, Math.min(READ_SLOTS, until - tick, this.slotCount - index));
-      const found = slots.findIndex((slot, i) => this.isSlotOf(slot, tick + i));
-      if (found >= 0) return tick + found;
-      tick += slots.length;
+      if (this.used.has(index) && this.isSlotOf(this.slotOf(index), tick)) return tick;
     }
     return undefined;
   }
@@ -222,6 +220,11 @@ export class TimerWheel {
 
   /** All slots with messages. */
   *slots(): Generator<Slot & { readonly index: number }> {
+    for (const slot of this.filledSlots()) if (slot.tick > 0) yield slot;
+  }
+
+  /** Includes the slots whose tick is negative. They are damaged, and have to count as used so that their chains get checked. */
+  private *filledSlots(): Generator<Slot & { readonly index: number }> {
     const zeros = Buffer.alloc(Math.min(READ_SLOTS, this.slotCount) * SLOT_SIZE);
     for (let start = 0; start < this.slotCount; start += READ_SLOTS) {
       const count = Math.min(READ_SLOTS, this.slotCount - start);
@@ -232,17 +235,9 @@ export class TimerWheel {
         // Of more than a million slots nearly all are empty. For these, only the tick is read.
         if (known === undefined && isEmptySlot(bytes, i * SLOT_SIZE)) continue;
         const slot = known ?? readSlot(bytes, i * SLOT_SIZE);
-        if (slot.tick > 0) yield { ...slot, index: start + i };
+        if (slot.tick !== 0) yield { ...slot, index: start + i };
       }
     }
-  }
-
-  private slotsFrom(index: number, count: number): Slot[] {
-    const bytes = this.bytesOf(index, count);
-    return Array.from({ length: count }, (_, i) => {
-      const slot = this.known(index + i) ?? readSlot(bytes, i * SLOT_SIZE);
-      return slot.tick === 0 && this.used.has(index + i) ? ERASED_SLOT : slot;
-    });
   }
 
   private bytesOf(index: number, count: number): Buffer {
@@ -254,7 +249,10 @@ export class TimerWheel {
   }
 
   private slotOf(index: number): Slot {
-    return this.known(index) ?? this.slotsFrom(index, 1)[0] ?? NO_SLOT;
+    const known = this.known(index);
+    if (known !== undefined) return known;
+    const slot = readSlot(this.bytesOf(index, 1), 0);
+    return slot.tick === 0 && this.used.has(index) ? ERASED_SLOT : slot;
   }
 
   private known(index: number): Slot | undefined {
