@@ -14,7 +14,8 @@ export const createIndex = (table: string, name: string) =>
   `CREATE INDEX IF NOT EXISTS ${table.replace(/^".*"\./s, '').replace('.', '_')}_${name} ON ${table}`;
 
 export const purgeOf = (table: string) => async (query: Query, limit: number) => {
-  const expired = `SELECT ctid FROM ${table} WHERE expires_at <= now() LIMIT $1::int FOR UPDATE SKIP LOCKED`;
+  // Without the order, statistics that are hours old make a scan of the table look cheaper than the index.
+  const expired = `SELECT ctid FROM ${table} WHERE expires_at <= now() ORDER BY expires_at LIMIT $1::int FOR UPDATE SKIP LOCKED`;
   // The partitions of a table repeat each other's ctids, hence the second test.
   const purge = `DELETE FROM ${table} WHERE ctid = ANY(ARRAY(${expired})) AND expires_at <= now() RETURNING 1`;
   const [row] = rowsOf<{ count: number }>(await query(`WITH purged AS (${purge}) SELECT count(*)::int AS count FROM purged`, [limit]));

@@ -162,6 +162,17 @@ export function keyRaces(world: World): void {
     expect(await table().run(entry('0'), nothing)).toBe('done');
   });
 
+  it('purges in the order of the expiry index, so that it reads no key that stays', async () => {
+    const runner = new TransactionRunner(world.library.adapter);
+    const keys = runner.dialect.keys('rocketmq_idempotency');
+    await runner.maintain(async (query) => {
+      for (const days of [1, 3, 2]) await keys.claim(query, [entry(`expired ${days} days ago`, -days * DAY_MS)]);
+    });
+    expect(await runner.maintain(async (query) => keys.purge?.(query, 2))).toBe(2);
+    await world.execute(`UPDATE rocketmq_idempotency SET expires_at = expires_at + INTERVAL '36' HOUR`);
+    expect(await table().purge()).toBe(0);
+  });
+
   it('bounds the wait for a connection when the application has used up the pool', async () => {
     const { adapter } = world.library;
     const open = await Promise.all(numbers(10).map(() => held((hold) => adapter.transaction(hold))));
