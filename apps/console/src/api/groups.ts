@@ -76,4 +76,6 @@ export interface ResetPreview extends PartialResult {
   readonly repeated: number;
   /** Messages that the group will never consume. */
   readonly skipped: number;
+  /** Set if the chosen time lies before the oldest message: retention has deleted the messages from before this later time. */
+  readonly expiredBefore?: number | undefined;
 }

@@ -47,3 +47,6 @@ export const ACCEPTS_CHECKS = 'NEST_ACCEPTS_CHECKS';
 export const REPLY_CHECK = 'NEST_REPLY_CHECK';
 /** A property of replies and checks that names the responder's consumer group. */
 export const REPLY_GROUP = 'NEST_REPLY_GROUP';
+
+/** The retention time of a broker that names none in its answer to GET_EARLIEST_MSG_STORETIME. As Java: MessageStoreConfig.fileReservedTime. */
+export const DEFAULT_RESERVED_HOURS = 72;

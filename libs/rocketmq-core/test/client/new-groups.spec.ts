@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import type { PushConsumerOptions, ReceivedMessage } from '../../src/client/index.js';
 import { SimulatedCluster } from './simulated-cluster.js';
 
@@ -90,5 +91,57 @@ describe('a new group on an old topic', () => {
     await cluster.scheduler.until(storing);
     expect(start).toBeLessThan(end);
     expect(await committed()).toBe(start);
+  });
+});
+
+describe('a new group on a quiet broker', () => {
+  const HOUR_MS = 3_600_000;
+
+  /** Starts a consumer whose clock is ahead, so that the 8 stored messages have that age. */
+  async function warningsAfter(hours: number, mode: Partial<PushConsumerOptions> = {}): Promise<string[]> {
+    const warnings: string[] = [];
+    const { consume, clock } = cluster.service({ log: (level, text) => void (level === 'warn' && warnings.push(text)) });
+    const nowMs = clock.now() + hours * HOUR_MS;
+    jest.spyOn(clock, 'now').mockReturnValue(nowMs);
+    await cluster.scheduler.until(consume(listener(mode).options).then((consumer) => consumer.shutdown()));
+    return warnings;
+  }
+
+  async function start(config = {}): Promise<void> {
+    cluster = await SimulatedCluster.start(2, config);
+    await cluster.send(8);
+  }
+
+  it.each(modes.slice(0, 3))(
+    'warns once when its %s consumer starts with messages that are older than the retention time',
+    async (_, mode) => {
+      await start();
+      const warning =
+        /group billing .* topic orders, so it receives 8 messages from more than 72 h ago, the oldest from 90 days ago.*consumeFrom/;
+      expect(await warningsAfter(90 * 24, mode)).toEqual([expect.stringMatching(warning)]);
+      expect(await warningsAfter(90 * 24, mode)).toEqual([]);
+    },
+  );
+
+  it('does not warn if it has asked for old messages or does not receive them', async () => {
+    await start();
+    expect(await warningsAfter(100, { group: 'first', consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' })).toEqual([]);
+    expect(await warningsAfter(100, { group: 'timed', consumeFromWhere: 'CONSUME_FROM_TIMESTAMP', consumeTimestamp: 1 })).toEqual([]);
+    expect(await warningsAfter(100, { group: 'broadcast', messageModel: 'BROADCASTING' })).toEqual([]);
+  });
+
+  it('compares the age with the retention time of the broker', async () => {
+    await start({ fileReservedTime: 168 });
+    expect(await warningsAfter(167, { group: 'early' })).toEqual([]);
+    expect(await warningsAfter(169, { group: 'late' })).toEqual([expect.stringContaining('more than 168 h ago')]);
+  });
+
+  it('stores the beginning of a young queue, which may be old when the group returns', async () => {
+    await start();
+    await warningsAfter(0);
+    const { client } = cluster.service();
+    await cluster.scheduler.until(client.start());
+    const query = { group: 'billing', queue: QUEUE, onlyCommitted: true };
+    expect(await cluster.scheduler.until(client['calls'].consumerOffset('10.0.0.1:10911', query, { timeoutMs: 1000 }))).toBe(0);
   });
 });

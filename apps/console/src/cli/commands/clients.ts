@@ -6,6 +6,7 @@ import { defineCommand, optional, required, unsupported, type ValuesOf } from '.
 import { NotFound } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
 import { address, name } from '../definition/values.js';
+import { expiredBacklogs } from './expired-backlogs.js';
 import { incompleteReplicas } from './incomplete-replicas.js';
 import { askBrokers, findRoute, groupOption, topicOption } from './lookups.js';
 import { dateOf, placeOf, sortedBy, sortedByName, sortedByQueue } from './rows.js';
@@ -116,7 +117,8 @@ async function problemRows(session: Session, group: string) {
 
 const problems = defineCommand({
   name: 'problems',
-  summary: 'List the problems that running applications report through their consumers, abandoned transactions and incomplete replicas',
+  summary:
+    'List the problems that running applications report through their consumers, expired backlogs, abandoned transactions and incomplete replicas',
   options: { consumerGroup: optional('g', name, 'ask only the consumers of this group') },
   async run({ consumerGroup }, session) {
     const { catalog } = session.admin;
@@ -128,6 +130,7 @@ const problems = defineCommand({
     return [
       ...new Map(rows.flat().map((row) => [JSON.stringify(row), row])).values(),
       ...abandoned.map(({ kind, text }) => ({ kind, text })),
+      ...(await expiredBacklogs(session, consumerGroup)),
       ...(consumerGroup === undefined ? await incompleteReplicas(session) : []),
     ];
   },

@@ -142,9 +142,11 @@ export const groupHandlers = {
     // The view adds the stopped brokers to every result.
     const problems = absent.filter((set) => !stopped.includes(set)).map(({ brokerName }) => withoutMaster(brokerName));
     const brokerNames = masters.map(({ brokerName }) => brokerName);
-    const { items, repeated, skipped } = complete(await view.admin.offsets.previewReset(group, topic, { to: timeOf(to), brokerNames }));
+    const { items, repeated, skipped, expiredBefore } = complete(
+      await view.admin.offsets.previewReset(group, topic, { to: timeOf(to), brokerNames }),
+    );
     const queues = items.map(({ queue: { brokerName, queueId }, current, target }) => ({ brokerName, queueId, from: current, to: target }));
-    return { queues, repeated, skipped, problems };
+    return { queues, repeated, skipped, expiredBefore, problems };
   },
 
   async 'POST group/reset'({ group, topic, to, brokerName }, view) {

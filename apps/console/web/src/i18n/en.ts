@@ -207,6 +207,7 @@ export const en = {
     to: 'New offset',
     repeated: (messages: string) => `Messages to consume again: ${messages}`,
     skipped: (messages: string) => `Messages to skip without consuming: ${messages}`,
+    expired: (time: string) => `This time lies before the oldest message. Retention has deleted the messages from before ${time}.`,
     targets: { time: 'A point in time', first: 'The oldest message', last: 'The latest offset' },
   },
   filter: {

@@ -203,6 +203,7 @@ export const zh: typeof en = {
     to: '新位点',
     repeated: (messages) => `将重新消费 ${messages} 条消息`,
     skipped: (messages) => `将跳过 ${messages} 条未消费的消息`,
+    expired: (time) => `该时间早于最早的消息。${time} 之前的消息已过期并被删除。`,
     targets: { time: '指定时间', first: '最早位点', last: '最新位点' },
   },
   filter: {

@@ -1,4 +1,5 @@
 import {
+  DEFAULT_RESERVED_HOURS,
   encodeQueryConsumeQueueResponseBody,
   GetEarliestMsgStoretime,
   GetMaxOffset,
@@ -36,10 +37,18 @@ export const queueRequests = {
   }),
 
   /** -1 when the queue is empty. */
-  GetEarliestMsgStoretime: serve(GetEarliestMsgStoretime, 'admin', anyBroker, async ({ header }, { store }) => {
-    const timestamp = await store.earliestStoreTime(need(header, 'topic'), need(header, 'queueId'));
-    return { code: ResponseCode.SUCCESS, header: { timestamp } };
-  }),
+  GetEarliestMsgStoretime: serve(
+    GetEarliestMsgStoretime,
+    'admin',
+    anyBroker,
+    async ({ header }, { store, config: { fileReservedTime } }) => {
+      const timestamp = await store.earliestStoreTime(need(header, 'topic'), need(header, 'queueId'));
+      return {
+        code: ResponseCode.SUCCESS,
+        header: { timestamp, ...(fileReservedTime !== DEFAULT_RESERVED_HOURS && { fileReservedTime }) },
+      };
+    },
+  ),
 
   /** Entries of a consume queue as they are on disk. As Java: AdminBrokerProcessor.queryConsumeQueue. */
   QueryConsumeQueue: partly(
@@ -67,7 +76,7 @@ export const queueRequests = {
       return { code: ResponseCode.SUCCESS, body };
     }),
   ),
-} satisfies Requests<'consumers' | 'store' | 'topics'>;
+} satisfies Requests<'config' | 'consumers' | 'store' | 'topics'>;
 
 function subscriptionOf(consumers: RequestParts['consumers'], group: string, topic: string) {
   const subscriptionData = consumers.subscription(group, topic);

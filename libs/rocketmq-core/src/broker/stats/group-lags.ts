@@ -45,7 +45,7 @@ export function doneCountOf(
   return Math.max(0, passed - Math.max(0, offsets.query(position)) - (row?.size ?? 0));
 }
 
-interface LagTables {
+export interface LagTables {
   readonly topics: Pick<TopicTable, 'find'>;
   readonly groups: Pick<GroupTable, 'find'>;
   readonly consumers: Pick<ConsumerTable, 'hasUnsubscribed'>;

@@ -10,6 +10,7 @@ const VERSION_DESC = 'rocketmq-core-0.10.0';
 export interface RuntimeInfoSource {
   /** Delay levels and timer; clusterList requires the keys of the timer. */
   readonly delayRows: readonly (readonly [name: string, value: string])[];
+  readonly expiredBacklogs: readonly object[];
   readonly figures: StoreFigures;
   /** When the oldest message was stored, ms since the epoch; -1 without any. */
   readonly logStartMs: number;
@@ -136,5 +137,6 @@ export function runtimeInfo(source: RuntimeInfoSource): Map<string, string> {
     ['storeSuspect', source.suspicion.reason ?? ''],
     ['storeDamaged', String(source.suspicion.damage !== undefined)],
     ['machineTimestamp', String(source.nowMs + source.clockSkewMs)],
+    ...(source.expiredBacklogs.length > 0 ? [['expiredBacklogs', JSON.stringify(source.expiredBacklogs)] as const] : []),
   ]);
 }

@@ -4,7 +4,7 @@ import { type BrokerScope, namesOf, REPEAT_THERE } from './broker-scope.js';
 
 const QUIET_MS = 60_000;
 
-/** Warns of the operations that succeed without an absent broker, with the field `absentBroker`, or without their topic or group. */
+/** Warns of the operations that succeed without an absent broker, with the field `absentBroker`, or without their topic, group or messages. */
 export class AbsenceLog {
   private readonly warnings: Cooldown;
 
@@ -26,6 +26,13 @@ export class AbsenceLog {
     // The lag is already known, so the lookup for its warning must not fail the call.
     const refusal = await lookUp().catch(() => undefined);
     if (refusal !== undefined && this.warnings.tryStart()) this.parts.logger.log('warn', `the lag is 0 because ${refusal.remark}`);
+  }
+
+  /** @param expiredBefore the time from which the broker has all messages, in milliseconds since the epoch */
+  expired(reset: { readonly group: string; readonly topic: string; readonly brokerName: string }, expiredBefore: number): void {
+    const { group, topic, brokerName } = reset;
+    const gap = `retention has deleted the messages of the topic ${topic} on ${brokerName} from before ${new Date(expiredBefore).toISOString()}`;
+    this.parts.logger.log('warn', `the group ${group} was reset to a time before the oldest message: ${gap}`, { ...reset, expiredBefore });
   }
 
   created(subject: string, scope: BrokerScope): void {

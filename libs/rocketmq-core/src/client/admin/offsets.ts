@@ -15,6 +15,7 @@ import { present, queueHeader } from '../instance/calls.js';
 import { queueText } from '../message-queues.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { type CloneOptions, OffsetReset, type ResetOptions } from './offset-reset.js';
+import { gapEndOf } from './reset-gap.js';
 import { previewReset, type ResetPreview } from './reset-preview.js';
 import { setOffset } from './set-offset.js';
 import type { StoreReader } from './store-reader.js';
@@ -33,16 +34,20 @@ export class OffsetAdmin {
   }
 
   /**
-   * Lets a group continue from another time or offset, in every queue of the topic or in one. The group may be online.
+   * Lets a group continue from another time or offset, in every queue of the topic or in one. The group may be online. Logs a warning if
+   * retention has deleted messages since that time.
    * @returns the offsets that were set
    */
-  reset(group: string, topic: string, options: ResetOptions = {}): Promise<readonly (readonly [MessageQueue, number])[]> {
-    return this.resets.reset(group, topic, options);
+  async reset(group: string, topic: string, options: ResetOptions = {}): Promise<readonly (readonly [MessageQueue, number])[]> {
+    const rows = await this.resets.reset(group, topic, options);
+    // The reset has succeeded, so the lookup for its warning must not fail the call.
+    await this.warnOfGap(group, topic, options, rows).catch(() => undefined);
+    return rows;
   }
 
   /** What `reset` would do now. Changes nothing. @throws InvalidInput */
   previewReset(group: string, topic: string, options: ResetOptions = {}): Promise<ResetPreview> {
-    return previewReset({ store: this.store, resets: this.resets }, group, topic, options);
+    return previewReset({ call: this.call, store: this.store, resets: this.resets }, group, topic, options);
   }
 
   /** Copies the offsets of one group to another, in one topic, or in all topics in which the source has ever committed. */
@@ -120,6 +125,28 @@ export class OffsetAdmin {
     const answer = await this.call.broker(address, GetEarliestMsgStoretime, queueHeader(queue), limits);
     const timestamp = present(GetEarliestMsgStoretime, address, answer.header.timestamp);
     return timestamp < 0 ? undefined : timestamp;
+  }
+
+  private async warnOfGap(
+    group: string,
+    topic: string,
+    options: ResetOptions,
+    rows: readonly (readonly [MessageQueue, number])[],
+  ): Promise<void> {
+    const { to: timeMs, offset, timeoutMs, signal } = options;
+    if (typeof timeMs !== 'number' || timeMs <= 0 || offset !== undefined) return;
+    const limits = { ...(timeoutMs !== undefined && { timeoutMs }), ...(signal && { signal }) };
+    // A queue that still has its first message is reset to offset 0.
+    const moved = rows.filter(([, target]) => target > 0);
+    for (const brokerName of new Set(moved.map(([queue]) => queue.brokerName))) {
+      const [address] = await this.call.masters({ brokerName }, limits);
+      if (address === undefined) continue;
+      const targets = new Map(moved.filter(([queue]) => queue.brokerName === brokerName).map(([queue, target]) => [queue.queueId, target]));
+      const stored = await this.store.queues(address, topic, limits);
+      const queues = stored.map((row) => ({ ...row, target: targets.get(row.queue.queueId) ?? Infinity }));
+      const gapEnd = await gapEndOf(this.call, { address, timeMs, queues }, limits);
+      if (gapEnd !== undefined) this.call.absences?.expired({ group, topic, brokerName }, gapEnd);
+    }
   }
 
   private async addressOf(queue: MessageQueue, limits: AdminCallLimits): Promise<string> {

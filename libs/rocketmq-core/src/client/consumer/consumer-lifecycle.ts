@@ -13,6 +13,7 @@ import { ProblemTable } from '../problems/problem-table.js';
 import { checkFilters, type FilterCheckParts } from './filter-check.js';
 import type { ConsumerState, GroupConsumer } from './group-consumer.js';
 import { GroupPeers } from './members/group-peers.js';
+import { warnOfOldMessages } from './old-messages.js';
 import { outlastHeldPops } from './pop/pop-filter.js';
 import { ShutdownTime } from './shutdown-time.js';
 import { DEFAULT_START_AGE_MS, FirstQueues, storeStart } from './start-position.js';
@@ -132,16 +133,23 @@ export class ConsumerLifecycle {
    * @param nowMs the time from which the default of `consumeTimestamp` counts
    */
   async storeStarts(topics: readonly string[], offsets: GroupOffsets, nowMs: number): Promise<void> {
-    const { settings, table, calls, callTimeoutMs: timeoutMs, logger } = this.parts;
+    const { settings, table, calls, callTimeoutMs: timeoutMs, clock, logger } = this.parts;
     const { group, consumeFromWhere, consumeTimestamp = nowMs - DEFAULT_START_AGE_MS } = settings;
     const { firstQueues } = this;
-    const parts = { group, consumeFromWhere, consumeTimestamp, offsets, firstQueues, calls, table, timeoutMs };
+    const parts = { group, consumeFromWhere, consumeTimestamp, offsets, firstQueues, calls, table, timeoutMs, clock, logger };
     const storeIn = (queue: MessageQueue) =>
       storeStart(queue, parts).catch((error: unknown) => {
         firstQueues.noteMissed(queue);
         logger.log('debug', 'failed to store the start offset of a queue', { group, queue: queueText(queue), error: messageOf(error) });
+        return false;
       });
-    await Promise.all(topics.flatMap((topic) => table.subscribeQueues(topic)).map(storeIn));
+    const storeInTopic = async (topic: string) => {
+      const queues = table.subscribeQueues(topic);
+      const isReplayed = await Promise.all(queues.map(storeIn));
+      const replayed = queues.filter((_, at) => isReplayed[at]);
+      await warnOfOldMessages(topic, replayed, parts);
+    };
+    await Promise.all(topics.map(storeInTopic));
     if (settings.messageModel === 'BROADCASTING') await offsets.commitAll();
   }
 

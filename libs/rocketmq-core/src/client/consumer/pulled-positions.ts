@@ -40,6 +40,11 @@ export class PulledPositions {
     return low;
   }
 
+  /** When a message was stored, in milliseconds since the epoch; undefined if the queue does not have it. */
+  async storeTimeAt(queueOffset: number): Promise<number | undefined> {
+    return (await this.pull(queueOffset)).storeTimestamp;
+  }
+
   private async pull(queueOffset: number) {
     const { address, queue } = this;
     const { group, calls, timeoutMs } = this.parts;

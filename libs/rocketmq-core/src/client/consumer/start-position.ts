@@ -74,16 +74,19 @@ export class FirstQueues {
  *
  * Invariant: the position is read before the last check for an offset. It therefore precedes the first commit of any member, and with it every
  * message that was sent after that member had started.
+ * @returns whether the group has asked for the end, but will receive the queue's existing messages
  * @throws CallRefused, OperationFailed
  */
-export async function storeStart(queue: MessageQueue, parts: StoreStartParts): Promise<void> {
+export async function storeStart(queue: MessageQueue, parts: StoreStartParts): Promise<boolean> {
   const { offsets, consumeFromWhere } = parts;
   const isCommitted = async () => (await offsets.fetch(queue, true)) !== undefined;
-  if (isSameNextTime(queue, parts) || (await isCommitted())) return;
+  if (isSameNextTime(queue, parts) || (await isCommitted())) return false;
   const position = await firstPosition(queue, parts);
   // Brokers start a group at the beginning of a young queue. That is stored too, because the queue may be old when the group returns.
   const chosen = position > 0 && consumeFromWhere === 'CONSUME_FROM_LAST_OFFSET' ? await offsets.fetch(queue) : undefined;
-  if (!(await isCommitted())) await offsets.storeFirst(queue, chosen ?? position);
+  if (await isCommitted()) return false;
+  await offsets.storeFirst(queue, chosen ?? position);
+  return chosen === 0;
 }
 
 /**
@@ -147,7 +150,7 @@ async function firstPosition(queue: MessageQueue, parts: FirstPositionParts): Pr
   }
 }
 
-async function positionAt(time: number | 'end', queue: MessageQueue, parts: PositionParts): Promise<number> {
+export async function positionAt(time: number | 'end', queue: MessageQueue, parts: PositionParts): Promise<number> {
   const { calls, table, timeoutMs } = parts;
   const address = table.readAddress(queue.brokerName, MASTER_ID)?.address;
   if (address === undefined) throw unknownBroker(queue.brokerName);

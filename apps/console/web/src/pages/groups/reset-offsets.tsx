@@ -25,14 +25,15 @@ function inputOf(group: string, { topic, target, time, brokerName }: ResetValues
   return to === undefined ? undefined : { group, topic, to, brokerName };
 }
 
-function Preview({ queues, repeated, skipped }: ResetPreview) {
+function Preview({ queues, repeated, skipped, expiredBefore }: ResetPreview) {
   const { t, format } = useI18n();
   const { queue, number } = useColumns();
   return (
     <>
-      <Notice tone={skipped > 0 ? 'warning' : 'info'} title={t.reset.preview}>
+      <Notice tone={skipped > 0 || expiredBefore !== undefined ? 'warning' : 'info'} title={t.reset.preview}>
         <p>{t.reset.repeated(format.number(repeated))}</p>
         <p>{t.reset.skipped(format.number(skipped))}</p>
+        {expiredBefore !== undefined && <p>{t.reset.expired(format.time(expiredBefore))}</p>}
       </Notice>
       <Panel>
         <DataTable<ResetPreview['queues'][number]>
