@@ -7,6 +7,7 @@ describe('the extensions of the protocol', () => {
       ALL_TOPICS_FIELD: 'allTopics',
       REPLY_CHECK: 'NEST_REPLY_CHECK',
       REPLY_GROUP: 'NEST_REPLY_GROUP',
+      DEFAULT_RESERVED_HOURS: 72,
       FORWARD_FIELD: 'forwardStep',
       FORWARD_POLLING: 'forwardPolling',
       FORWARD_PENDING_REMARK: 'the forwarded message is not done yet',
