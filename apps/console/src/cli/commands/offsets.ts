@@ -25,8 +25,12 @@ function timeNote(timeMs: number): string {
   return timeMs > Date.now() ? `${text}, which is in the future, so the group skips its whole backlog` : text;
 }
 
-const gapNote = (expiredBefore: number) =>
-  `that time lies before the oldest message: retention has deleted the messages from before ${zonedTime(new Date(expiredBefore))}, so the group cannot receive them again`;
+function noteTime({ output }: Session, { to, offset }: ResetOptions, expiredBefore: number | undefined): void {
+  if (typeof to === 'number' && offset === undefined) output.note(timeNote(to));
+  if (expiredBefore === undefined) return;
+  const gap = `retention has deleted the messages from before ${zonedTime(new Date(expiredBefore))}`;
+  output.note(`that time lies before the oldest message: ${gap}, so the group cannot receive them again`);
+}
 
 /** The rows have the previous offsets, with which a mistaken reset can be undone. */
 async function reset(session: Session, values: ValuesOf<typeof resetOptions>, position: ResetOptions) {
@@ -38,8 +42,7 @@ async function reset(session: Session, values: ValuesOf<typeof resetOptions>, po
   const options = { ...position, force, brokerNames: namesOf(dryRun ? scope.readers : scope.masters) };
   const preview = await offsets.previewReset(group, topic, options);
   const planned = sortedByQueue(session.itemsOf(preview));
-  if (typeof position.to === 'number' && position.offset === undefined) session.output.note(timeNote(position.to));
-  if (preview.expiredBefore !== undefined) session.output.note(gapNote(preview.expiredBefore));
+  noteTime(session, position, preview.expiredBefore);
   if (dryRun) return planned.map(({ queue, current, target }) => ({ ...placeOf(queue), offset: current, plannedOffset: target }));
   if (session.hasFailures)
     throw new Error('no offsets were reset because a broker could not be queried; to reset the others, select each with --brokerName');

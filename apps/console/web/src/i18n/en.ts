@@ -197,19 +197,6 @@ export const en = {
     loss: (lag: string, count: number) =>
       `The group's settings and offsets will be deleted. Unconsumed messages: ${lag}. Connected members: ${count}.`,
   },
-  reset: {
-    action: 'Reset offsets',
-    done: 'Offsets reset',
-    target: 'Reset to',
-    allBrokers: 'All brokers',
-    preview: 'Preview',
-    from: 'Current offset',
-    to: 'New offset',
-    repeated: (messages: string) => `Messages to consume again: ${messages}`,
-    skipped: (messages: string) => `Messages to skip without consuming: ${messages}`,
-    expired: (time: string) => `This time lies before the oldest message. Retention has deleted the messages from before ${time}.`,
-    targets: { time: 'A point in time', first: 'The oldest message', last: 'The latest offset' },
-  },
   filter: {
     key: 'Key',
     id: 'Message ID',

@@ -1,4 +1,17 @@
 export const repairs = {
+  reset: {
+    action: 'Reset offsets',
+    done: 'Offsets reset',
+    target: 'Reset to',
+    allBrokers: 'All brokers',
+    preview: 'Preview',
+    from: 'Current offset',
+    to: 'New offset',
+    repeated: (messages: string) => `Messages to consume again: ${messages}`,
+    skipped: (messages: string) => `Messages to skip without consuming: ${messages}`,
+    expired: (time: string) => `This time lies before the oldest message. Retention has deleted the messages from before ${time}.`,
+    targets: { time: 'A point in time', first: 'The oldest message', last: 'The latest offset' },
+  },
   reported: {
     title: 'Application problems',
     badge: 'Problem',

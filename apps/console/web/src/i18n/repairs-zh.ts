@@ -1,4 +1,17 @@
 export const repairs = {
+  reset: {
+    action: '重置消费位点',
+    done: '消费位点已重置',
+    target: '重置到',
+    allBrokers: '全部 Broker',
+    preview: '影响预览',
+    from: '当前位点',
+    to: '新位点',
+    repeated: (messages: string) => `将重新消费 ${messages} 条消息`,
+    skipped: (messages: string) => `将跳过 ${messages} 条未消费的消息`,
+    expired: (time: string) => `该时间早于最早的消息。${time} 之前的消息已过期并被删除。`,
+    targets: { time: '指定时间', first: '最早位点', last: '最新位点' },
+  },
   reported: {
     title: '应用问题',
     badge: '异常',
