@@ -51,7 +51,15 @@ const inputs = {
   ],
   cluster: [...servers, 'scripts/*cluster.mjs'],
   systems: [programs, 'scripts/*systems*', 'scripts/start.mjs'],
-  deploy: [...programTests('deploy'), 'chart', 'docker', 'Dockerfile', 'docs/operations/helm-and-compose.md', 'docs/alerts.md'],
+  deploy: [
+    ...programTests('deploy'),
+    'chart',
+    'docker',
+    'Dockerfile',
+    'docs/operations/helm-and-compose.md',
+    'docs/operations/security.md',
+    'docs/alerts.md',
+  ],
   site: [
     '*.md',
     'docs',
