@@ -18,6 +18,15 @@ export function unproxied<T extends object>(value: T): T {
   return target ?? value;
 }
 
+/** Makes these inherited methods run on the object itself, even if they are called through a proxy. Tracing libraries may still patch the prototype. */
+export function bindMethods(target: object, names: readonly string[]): void {
+  const inherited = (name: string) => Reflect.get(Reflect.getPrototypeOf(target) as object, name) as (...args: unknown[]) => unknown;
+  for (const name of names) {
+    const value = (...args: unknown[]) => inherited(name).apply(target, args);
+    if (name in target && !Object.hasOwn(target, name)) Reflect.defineProperty(target, name, { value, configurable: true, writable: true });
+  }
+}
+
 /** Whether a subclass or the object itself replaces a method. Reading the method would return a wrapper if the object is a proxy. */
 export function isOverridden(value: object, prototype: object, name: string): boolean {
   const parent = Reflect.getPrototypeOf(value);

@@ -2,14 +2,17 @@
 // Runs the real @nestjs/observe, which `nest new` sets up. It reports to a collector that this test starts.
 import 'reflect-metadata';
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
-import { Controller, Injectable, Module, Scope, UseGuards } from '@nestjs/common';
+import { Controller, Inject, Injectable, Module, Scope, UseGuards, type ModuleMetadata } from '@nestjs/common';
 import { ModulesContainer, NestFactory } from '@nestjs/core';
 import * as microservices from '@nestjs/microservices';
 import { createObserveModule } from '@nestjs/observe';
+import { MongoClient } from 'mongodb';
+import mysql from 'mysql2/promise';
+import pg from 'pg';
 import {
   Idempotent,
   MemoryIdempotencyStore,
@@ -88,7 +91,10 @@ interface Snapshot {
 
 const topics = ['batch', 'idempotent', 'made', 'orderly', 'piped', 'plain', 'scoped', 'served'];
 
-it('reports each call of a listener to Observe once, with its error', async () => {
+type Parts = Pick<ModuleMetadata, 'providers' | 'controllers'>;
+
+/** Starts an application with Observe, and sends one message to each topic. */
+async function observed(parts: Parts, sent: readonly string[], options: Parameters<typeof createObserveModule>[0] = {}) {
   const snapshots = new Arrivals<Snapshot>();
   const collector = createServer((request, response) => {
     void buffer(request).then((body) => {
@@ -98,9 +104,9 @@ it('reports each call of a listener to Observe once, with its error', async () =
     });
   });
   await once(collector.listen(0, '127.0.0.1'), 'listening');
+  cleanups.push(() => collector.close());
   const endpoint = `http://127.0.0.1:${(collector.address() as AddressInfo).port}`;
-  const cluster = await Cluster.start();
-  const { ObserveModule, ObserveInstrument: instrument } = createObserveModule();
+  const { ObserveModule, ObserveInstrument: instrument } = createObserveModule(options);
   const reports = new Arrivals<DeliveryReport>();
   const { namesrvAddr } = cluster.embedded;
   @Module({
@@ -108,27 +114,73 @@ it('reports each call of a listener to Observe once, with its error', async () =
       ObserveModule.forRoot({ endpoint, appKey: 'test', appSecret: 'test', serviceId: 'shop', flushInterval: 1000 }),
       RocketMQModule.forRoot({ namesrvAddr, ensureTopics: 'create', observers: [{ ended: (report) => reports.add(report) }] }),
     ],
-    providers: [Plain, Kinds, Scoped, { provide: Made, useFactory: () => new Made() }, { provide: 'alias', useExisting: Plain }],
-    controllers: [Served],
+    ...parts,
   })
   class App {}
-  const app = await NestFactory.create(App, { logger: false, abortOnError: false, instrument });
-  try {
-    // Observe loads this package with `require`, which Jest does not allow for an ES module before Node 24.9.
-    const providers = [...app.get(ModulesContainer).values()].flatMap((module) => [...module.providers.values()]);
-    const agent = providers.find(({ name }) => name === 'RpcObserveAgentService')?.instance as object;
-    Object.assign(agent, { loadMicroservices: () => ({ ...microservices }) });
-    app.connectMicroservice({ strategy: app.get(RocketMQServer) });
-    await app.startAllMicroservices();
-    await app.init();
-    for (const topic of topics) await app.get(RocketMQTemplate).send(topic, 1);
-    const ends = (await reports.atLeast(topics.length)).map(({ end, error }) => `${end}: ${error?.message}`);
-    expect(ends.toSorted()).toEqual(topics.map((topic) => `threw: ${topic} has failed`));
-    const traces = (await snapshots.atLeast(topics.length)).map(({ op, e }) => `${op}: ${e?.message}`);
-    expect(traces.toSorted()).toEqual(topics.map((topic) => `${topic}: ${topic} has failed`));
-  } finally {
-    await app.close();
-    await cluster.stop();
-    collector.close();
+  const warnings: string[] = [];
+  const logger = { log: () => undefined, error: () => undefined, warn: (text: unknown) => warnings.push(String(text)) };
+  const app = await NestFactory.create(App, { logger, abortOnError: false, instrument });
+  cleanups.push(() => app.close());
+  // Observe loads this package with `require`, which Jest does not allow for an ES module before Node 24.9.
+  const providers = [...app.get(ModulesContainer).values()].flatMap((module) => [...module.providers.values()]);
+  const agent = providers.find(({ name }) => name === 'RpcObserveAgentService')?.instance as object;
+  Object.assign(agent, { loadMicroservices: () => ({ ...microservices }) });
+  if (parts.controllers !== undefined) app.connectMicroservice({ strategy: app.get(RocketMQServer) });
+  await app.startAllMicroservices();
+  await app.init();
+  for (const topic of sent) await app.get(RocketMQTemplate).send(topic, 1);
+  const ends = (await reports.atLeast(sent.length)).map(({ end, error }) => (error === undefined ? end : `${end}: ${error.message}`));
+  return { ends: ends.toSorted(), snapshots, warnings };
+}
+
+let cluster: Cluster;
+const cleanups: (() => unknown)[] = [];
+
+beforeAll(async () => void (cluster = await Cluster.start()));
+afterEach(async () => {
+  for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
+});
+afterAll(() => cluster.stop());
+
+it('reports each call of a listener to Observe once, with its error', async () => {
+  const providers = [Plain, Kinds, Scoped, { provide: Made, useFactory: () => new Made() }, { provide: 'alias', useExisting: Plain }];
+  const { ends, snapshots } = await observed({ providers, controllers: [Served] }, topics);
+  expect(ends).toEqual(topics.map((topic) => `threw: ${topic} has failed`));
+  const traces = (await snapshots.atLeast(topics.length)).map(({ op, e }) => `${op}: ${e?.message}`);
+  expect(traces.toSorted()).toEqual(topics.map((topic) => `${topic}: ${topic} has failed`));
+});
+
+it('lets a listener use the provided pools and clients of drivers, although no adapter knows them', async () => {
+  // A pool that has ended answers without a server, and a MongoClient connects only for an operation.
+  const [pgPool, mysqlPool, mongo] = [new pg.Pool(), mysql.createPool({}), new MongoClient('mongodb://127.0.0.1')];
+  await Promise.all([pgPool.end(), mysqlPool.end()]);
+  @Injectable()
+  class Worker {
+    constructor(
+      @Inject('pg') private readonly pgPool: pg.Pool,
+      @Inject('mysql') private readonly mysqlPool: mysql.Pool,
+      @Inject('mongo') private readonly mongo: MongoClient,
+    ) {}
+    @RocketMQListener(on('drivers'))
+    async work() {
+      await expect(this.pgPool.query('SELECT 1')).rejects.toThrow('Cannot use a pool after calling end');
+      await expect(this.mysqlPool.execute('SELECT 1')).rejects.toThrow('Pool is closed');
+      // The driver makes this comparison before each operation in a session.
+      expect(this.mongo.db('shop').client === mongo).toBe(true);
+    }
   }
+  const drivers = Object.entries({ pg: pgPool, mysql: mysqlPool, mongo }).map(([provide, value]) => ({ provide, useFactory: () => value }));
+  expect((await observed({ providers: [Worker, ...drivers] }, ['drivers'])).ends).toEqual(['returned']);
+});
+
+it('runs a listener on a provider, and warns once, if the generator of trace ids accepts only HTTP requests', async () => {
+  @Injectable()
+  class Worker {
+    @RocketMQListener(on('untraced'))
+    work() {}
+  }
+  const traceIdGenerator = (request: unknown) => String((request as IncomingMessage).headers['x-correlation-id']);
+  const { ends, warnings } = await observed({ providers: [Worker] }, ['untraced', 'untraced'], { traceIdGenerator });
+  expect(ends).toEqual(['returned', 'returned']);
+  expect(warnings.filter((text) => text.includes('traceIdGenerator'))).toEqual([expect.stringContaining('is not traced')]);
 });

@@ -32,14 +32,29 @@ export function withHooks(hooks: ProcessingHooks, context: RocketMQContext, run:
   });
 }
 
+const UNTRACED = 'a call of this listener is not traced, because the onProcessingStart hook of an instrumentation has failed';
+const UNTRACED_REMEDY = 'With @nestjs/observe, make sure that traceIdGenerator and the rpc options accept a RocketMQContext';
+
 /** Takes the place of a transport for the listeners on providers, which run without one. */
 class ProviderTarget implements ProcessingHooks {
   readonly transportId = ROCKETMQ_TRANSPORT;
   start: StartHook | undefined;
   end: EndHook | undefined;
+  private hasWarned = false;
 
+  /** The hook may run code that was written for HTTP requests. No application has chosen it for these listeners, so its error must not fail them. */
   setOnProcessingStartHook(hook: StartHook): void {
-    this.start = hook;
+    this.start = (transportId, context, done) => {
+      let call: Promise<void> | undefined;
+      const callOnce = () => (call ??= done());
+      try {
+        hook(transportId, context, callOnce);
+      } catch (error) {
+        if (!this.hasWarned) new Logger(context.getListener()).warn(`${UNTRACED}: ${String(error)}. ${UNTRACED_REMEDY}`);
+        this.hasWarned = true;
+        void callOnce();
+      }
+    };
   }
 
   setOnProcessingEndHook(hook: EndHook): void {

@@ -2,6 +2,7 @@
 import { Readable } from 'node:stream';
 import { isProxy } from 'node:util/types';
 import { DatabaseScope } from '../async-storages.js';
+import { bindMethods } from '../proxies.js';
 import type { OpenedMongo } from './adapters.js';
 import { DIRECT, TESTED_DRIVERS, type Document, type Session } from './driver.js';
 import type { MongoScope, MongoTransaction, Operation } from './mongo-transaction.js';
@@ -220,21 +221,12 @@ export function joinObstacle({ client, currentClient }: OpenedMongo, collection:
   return 'The Mongoose connection was opened again, so its operations can no longer join a transaction. Restart the application, and leave reconnecting to the driver';
 }
 
-/** Inside a request, @nestjs/observe calls the methods of a provided client with its proxy as the receiver. */
-function bindToClient(client: object): void {
-  const inherited = (name: string) => Reflect.get(Reflect.getPrototypeOf(client) as object, name) as (...args: unknown[]) => unknown;
-  for (const name of BOUND_METHODS) {
-    const value = (...args: unknown[]) => inherited(name).apply(client, args);
-    if (name in client && !Object.hasOwn(client, name)) Reflect.defineProperty(client, name, { value, configurable: true, writable: true });
-  }
-}
-
 /** Wraps each copy of the driver once. Outside a transaction, its methods behave as before. */
 export function joinDriver({ client, db, model }: OpenedMongo): MongoScope {
   const prototypeOf = (instance: object) => Reflect.getPrototypeOf(instance) as object;
   const scope: MongoScope = (client as Target)[SCOPE] ?? new DatabaseScope();
   Reflect.defineProperty(client, SCOPE, { value: scope });
-  bindToClient(client);
+  bindMethods(client, BOUND_METHODS);
   const once = (prototype: object, join: (wrap: Wrap) => void) => {
     if (!(WRAPPED in prototype) && Reflect.defineProperty(prototype, WRAPPED, { value: true })) join(wrapperOf(prototype));
   };

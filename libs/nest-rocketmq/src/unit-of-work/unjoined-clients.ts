@@ -69,6 +69,9 @@ function clientOf(value: object) {
   return { library: name, otherPool: pool === undefined || hasSlots(pool) ? undefined : pool };
 }
 
+/** Returns the name of the library if the value is a database client. */
+export const libraryOf = (value: unknown): string | undefined => examine(value, clientOf)?.library;
+
 /** The fields of a client are its own parts, and those of an array are data. */
 function fieldsOf({ name, module, value }: Held): Held[] {
   const read = (holder: object) =>
