@@ -119,8 +119,8 @@ const backlog = (title, { log = mixed, topic, tag, least, rounds = method.fewRou
 const parts = {
   backlog: backlog('Backlog to a push consumer', { log: dense, topic: 'backlog', least: 0.9, rounds: method.rounds }),
   client: backlog('The same to our push consumer', { log: dense, topic: 'backlog', least: 1.1, hasOurClient: true }),
-  tenth: backlog('One message in ten', { topic: 'tenth', least: 0.6 }),
-  fiftieth: backlog('One message in fifty', { topic: 'fiftieth', least: 0.7, rounds: method.rounds }),
+  tenth: backlog('One message in ten', { topic: 'tenth', least: 0.6, rounds: method.rounds }),
+  fiftieth: backlog('One message in fifty', { topic: 'fiftieth', least: 0.7 }),
   tag: backlog('One tag in ten, beside sends', { topic: 'rest', tag: 'TagB', least: 0.55, hasSends: true }),
   cold: backlog('One message in ten from the disk, beside sends', { topic: 'tenth', hasSends: true, isCold: true }),
   restart: backlog('One message in fifty after a restart', { topic: 'fiftieth', least: 0.7, restarts: true }),
