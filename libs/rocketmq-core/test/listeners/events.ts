@@ -123,7 +123,7 @@ async function exchangeAddresses(stage: Stage): Promise<void> {
 /** In half of the cases the queues have just moved, and no message has ended the pulls of their former owner. */
 async function reset({ plan, fleet, shop, world, pause }: Stage): Promise<void> {
   const { random } = world.network;
-  // ordering.md: in a broadcasting group, "An offset reset affects only the consumers that are running."
+  // broadcasting.md: in a broadcasting group, "An offset reset affects only the consumers that are running."
   if (plan.isBroadcasting) return;
   await pause(RESET_TO_MS);
   if (random.below(2) === 0) {

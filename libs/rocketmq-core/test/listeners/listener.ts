@@ -28,7 +28,7 @@ const succeeds = ({ sent: { nature }, failureCount }: Entry) =>
 function useAttempt({ ledger, plan, release }: ListenerParts, message: ReceivedMessage): void {
   const entry = ledger.entry(idOf(message.body));
   entry.failureCount += 1;
-  // ordering.md: "Broadcasting has no locks, retries or dead letters."
+  // broadcasting.md: "Broadcasting has no locks, retries or dead letters."
   const attemptsMax = plan.isBroadcasting && release.options.orderly !== true ? 1 : RETRIES_MAX + 1;
   // load-balancing.md: an expiry of the invisible time "increases the attempt number".
   entry.hasUsedAttempts ||= Math.max(entry.failureCount, message.reconsumeTimes + 1) >= attemptsMax;
