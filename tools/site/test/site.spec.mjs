@@ -250,7 +250,7 @@ describe.each([['phone', PHONE], ...ifLong(['desktop', DESKTOP])])('screenshots 
       { name: 'home-zh', route: 'zh-CN/' },
       { name: 'tables', route: 'docs/reference/settings.html#broker' },
       { name: 'api', route: 'api/nest-rocketmq/classes/RocketMQTemplate.html' },
-      { name: 'untranslated', route: 'zh-CN/docs/operations/servers.html' },
+      { name: 'untranslated', route: 'zh-CN/docs/operations/retention.html' },
       { name: 'search', route: 'docs/', query: 'pauseOn' },
       { name: 'search-zh', route: 'zh-CN/docs/', query: '重发死信' },
     ),
