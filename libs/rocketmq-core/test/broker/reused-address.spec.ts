@@ -11,6 +11,7 @@ import {
   QueryConsumerOffset,
   ResponseCode,
   SendMessageV2,
+  SysFlag,
   UpdateConsumerOffset,
 } from '../../src/protocol/index.js';
 import { silentLogger, sleep } from '../../src/runtime/index.js';
@@ -58,6 +59,17 @@ describe('a request that names another broker', () => {
     const header = { producerGroup: 'P', defaultTopic: 'TBW102', defaultTopicQueueNums: 4, sysFlag: 0, bornTimestamp: 1, flag: 0 };
     await client.oneway(SendMessageV2, { ...header, ...queue, queueId: 1, bname: 'other' }, Buffer.from('first'));
     expect((await client.send('T', 'second', { queueId: 1 })).header.queueOffset).toBe(1);
+  });
+
+  it('is stored if it is a send from Java, which keeps the old name when it repeats an asynchronous send at another broker', async () => {
+    const answer = await fixture.client('java', [], 'JAVA').send('T', 'repeated', { queueId: 2, bname: 'other' });
+    expect(answer).toMatchObject({ code: ResponseCode.SUCCESS, header: { queueId: 2, queueOffset: 0 } });
+  });
+
+  it('is refused if it is a pull or a half message from Java', async () => {
+    const java = fixture.client('java', [], 'JAVA');
+    expect(await java.pull('T', 0, { bname: 'other' })).toMatchObject(refusal);
+    expect(await java.send('T', 'half', { bname: 'other', sysFlag: SysFlag.TRANSACTION_PREPARED })).toMatchObject(refusal);
   });
 });
 
