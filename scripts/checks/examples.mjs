@@ -77,6 +77,8 @@ function collect(node, names) {
 const exported = exportedNames();
 for (const page of pages) {
   const text = readFileSync(page, 'utf8');
+  // `nest new` writes this file, so the tutorial shows only its changes.
+  if (page === join('docs', 'start.md')) examples.set(join(PLACE, page, 'app.module.ts'), 'export class AppModule {}');
   for (const { 1: code, index } of text.matchAll(/^```ts\n([\s\S]*?)^```$/gm)) {
     const imports = namesIn(code)
       .filter((name) => exported.has(name))

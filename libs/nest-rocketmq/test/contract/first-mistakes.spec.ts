@@ -177,7 +177,7 @@ describe('a return value that looks like a failure', () => {
       { retry: true },
       { deadLetter: true },
       'RECONSUME_LATER',
-      JSON.parse(JSON.stringify(Retry())),
+      JSON.parse(JSON.stringify(Retry())) as object,
       { retry: false },
     ];
     class Billing {

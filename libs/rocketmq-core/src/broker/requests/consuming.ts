@@ -69,6 +69,9 @@ const GROUPS_PER_SLICE = 32;
 const doneField = (doneCount: number) => (doneCount > 0 ? { doneCount } : {});
 
 /** How far groups have consumed, and changes of that. */
+const isQueueOf = (topic: TopicConfig, queueId: number | undefined): queueId is number =>
+  queueId !== undefined && queueId >= 0 && queueId < queueCountOf(topic);
+
 export const consumingRequests = {
   /**
    * A group that never committed starts a young queue at its beginning, whatever its consumers are set to. As Java:
@@ -108,7 +111,7 @@ export const consumingRequests = {
     if (topicConfig === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} not exist!`);
     const { queueId, commitOffset } = header;
     // Java takes any queue id; each would stay in the table and its file for good.
-    if (queueId === undefined || queueId < 0 || queueId >= queueCountOf(topicConfig)) {
+    if (!isQueueOf(topicConfig, queueId)) {
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `topic[${topic}] has no queue ${String(queueId)}`);
     }
     assertOffset(commitOffset);
