@@ -1,6 +1,7 @@
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { Guard, GuardedTransaction } from '../base/interception.js';
-import { override } from './pools.js';
+import { hasMethods, override } from './pools.js';
+import { outsideUnjoined } from '../../connection/send-scope.js';
 import { isolationLevelIn } from '../../unit-of-work/isolation-level.js';
 
 type WithTransaction = <T>(...args: unknown[]) => Promise<T>;
@@ -10,6 +11,7 @@ interface Host<Tx> {
   readonly tx: Tx;
   isTransactionActive(): boolean;
   withTransaction: WithTransaction;
+  withoutTransaction: WithTransaction;
   setTxInstance?(transaction: Tx): void;
 }
 
@@ -23,11 +25,21 @@ const WATCH = Symbol.for('nest-rocketmq.transaction-host');
 const JOINING = ['REQUIRED', 'MANDATORY', 'SUPPORTS'];
 const LEAVING = ['REQUIRES_NEW', 'NOT_SUPPORTED'];
 
+/** Code that suspends the transaction, as `NOT_SUPPORTED` does through this method, means its sends to leave at once. They need no warning. */
+function allowSuspendedSends<Tx>(host: Host<Tx>): void {
+  if (!hasMethods(host, 'withoutTransaction')) return;
+  const suspend = host.withoutTransaction.bind(host);
+  override(host, 'withoutTransaction', <T>(...args: unknown[]) =>
+    host.isTransactionActive() ? outsideUnjoined(() => suspend<T>(...args)) : suspend<T>(...args),
+  );
+}
+
 /** Inside a transaction the host only calls a `@Transactional()` method, so neither its failure nor its isolation level would reach the transaction. */
 function watch<Tx>(host: Host<Tx> & { readonly [WATCH]?: Watch }): Watch {
   if (host[WATCH] !== undefined) return host[WATCH];
   const value: Watch = { withTransaction: host.withTransaction.bind(host), open: new Map() };
   Reflect.defineProperty(host, WATCH, { value });
+  allowSuspendedSends(host);
   override(host, 'withTransaction', <T>(...args: unknown[]) => {
     const run = () => value.withTransaction<T>(...args);
     const transaction = host.isTransactionActive() ? value.open.get(host.tx) : undefined;

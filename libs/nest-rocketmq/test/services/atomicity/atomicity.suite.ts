@@ -19,7 +19,7 @@ import { roundTrips } from './round-trips.suite.js';
 import { Search } from './search.js';
 import { sessionDetails } from './sessions.suite.js';
 import { undoneSends } from './undone-sends.suite.js';
-import { unjoinedSqlSends } from './unjoined-sends.suite.js';
+import { suspendedSends, unjoinedSqlSends } from './unjoined-sends.suite.js';
 import { surroundingsContract } from './surroundings.suite.js';
 
 export const PROGRAMS = 32;
@@ -99,6 +99,7 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
     );
     undoneSends(world);
     unjoinedSqlSends(world);
+    if (name === 'nestjsCls') suspendedSends(world);
     if (name === 'prisma') innerTransactionsOfPrisma(world, () => running.rival);
     if (AMBIENT.includes(name)) ambientDetails(world, () => running.rival, name);
     if (NESTING.includes(name)) for (const mode of joining) nestingContract(world, () => running.rival, dialect, mode);

@@ -29,3 +29,17 @@ export function unjoinedSqlSends(world: World, { seesManual = true } = {}): void
     );
   });
 }
+
+export function suspendedSends(world: World): void {
+  it('logs no warning for a send in a method that suspends the transaction, but warns about a send after that method', async () => {
+    const { template, warnings } = await world.start({ isolationLevel: 'READ COMMITTED', rocketmq: { defaults: '0.6' } });
+    const work = async () => {
+      await world.library.suspend!(() => template.send(world.topic, 1));
+      expect(warnings).toEqual([]);
+      await template.send(world.topic, 1);
+      throw refusal;
+    };
+    await expect(world.library.ordinary.transactional!(work)).rejects.toBe(refusal);
+    expect([await world.published(), warnings]).toEqual([[1, 1], [expect.stringContaining('does not join the transaction')]]);
+  });
+}

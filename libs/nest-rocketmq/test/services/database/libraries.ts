@@ -56,6 +56,8 @@ export interface Library<Tx = unknown> {
   readonly loaded?: readonly [name: PackageName, version: string];
   /** Runs the work as an interceptor does that begins a new context of the library. */
   inNewContext?<T>(work: () => T): T;
+  /** Runs the work as a method with the propagation `NOT_SUPPORTED`. */
+  suspend?(work: () => Promise<unknown>): Promise<unknown>;
   close(): Promise<void>;
 }
 
@@ -245,7 +247,7 @@ const nestjsCls: OpenLibrary = async (dialect, url) => {
   const load = nodeRequire(import.meta.url);
   const { NestFactory } = load('@nestjs/core') as typeof Core;
   const { ClsModule, ClsService } = load('nestjs-cls') as typeof Cls;
-  const { ClsPluginTransactional, TransactionHost } = load('@nestjs-cls/transactional') as typeof Transactional;
+  const { ClsPluginTransactional, Propagation, TransactionHost } = load('@nestjs-cls/transactional') as typeof Transactional;
   const { TransactionalAdapterTypeOrm } = load('@nestjs-cls/transactional-adapter-typeorm') as typeof ForTypeOrm;
   const sources = { module: class Sources {}, providers: [{ provide: 'source', useValue: source }], exports: ['source'] };
   const plugin = new ClsPluginTransactional({
@@ -261,6 +263,7 @@ const nestjsCls: OpenLibrary = async (dialect, url) => {
     adapter: nestjsClsAdapter(typeOrmAdapter<EntityManager>(source), host),
     write: (_, text) => host.withTransaction(() => host.tx.query(text)),
     inNewContext: (work) => app.get(ClsService).run({ ifNested: 'override' }, work),
+    suspend: (work) => host.withTransaction(Propagation.NotSupported, work),
   });
 };
 
