@@ -68,10 +68,10 @@ const GROUPS_PER_SLICE = 32;
 /** Left out when it is 0, so that most answers are those of Apache. */
 const doneField = (doneCount: number) => (doneCount > 0 ? { doneCount } : {});
 
-/** How far groups have consumed, and changes of that. */
 const isQueueOf = (topic: TopicConfig, queueId: number | undefined): queueId is number =>
   queueId !== undefined && queueId >= 0 && queueId < queueCountOf(topic);
 
+/** How far groups have consumed, and changes of that. */
 export const consumingRequests = {
   /**
    * A group that never committed starts a young queue at its beginning, whatever its consumers are set to. As Java:
