@@ -117,7 +117,7 @@ describe('a new group on a quiet broker', () => {
     async (_, mode) => {
       await start();
       const warning =
-        /group billing .* topic orders, so it receives 8 messages from more than 72 h ago, the oldest from 90 days ago.*consumeFrom/;
+        /group billing .* topic orders, which has 8 messages from more than 72 h ago, the oldest from 90 days ago.*consumeFrom/;
       expect(await warningsAfter(90 * 24, mode)).toEqual([expect.stringMatching(warning)]);
       expect(await warningsAfter(90 * 24, mode)).toEqual([]);
     },

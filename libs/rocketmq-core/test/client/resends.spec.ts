@@ -58,7 +58,7 @@ describe('a redrive on two brokers', () => {
     expect([handled.map(({ body }) => body), warnings]).toEqual([steps, []]);
   });
 
-  it('warns when it skips pending letters without having been told where to start', async () => {
+  it('warns when it skips pending letters although no start was given', async () => {
     await reject(() => ({}), {});
     await redrive({ key: 'paid' });
     expect([await redrive({ from: 'progress' }), warnings]).toMatchObject([{ redriven: 0 }, []]);

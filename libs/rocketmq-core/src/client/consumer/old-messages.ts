@@ -41,7 +41,7 @@ export async function warnOfOldMessages(topic: string, queues: readonly MessageQ
   const age = ageHours < 48 ? `${ageHours} h` : `${Math.floor(ageHours / 24)} days`;
   logger.log(
     'warn',
-    `the new group ${group} starts at the beginning of the topic ${topic}, so it receives ${count} ${count === 1 ? 'message' : 'messages'} from ` +
+    `the new group ${group} starts at the beginning of the topic ${topic}, which has ${count} ${count === 1 ? 'message' : 'messages'} from ` +
       `more than ${reservedHours} h ago, the oldest from ${age} ago. To skip them, reset the group's offsets. A new group avoids old messages with ` +
       'consumeFrom: { timestamp: new Date() }, or in the client with CONSUME_FROM_TIMESTAMP',
     { group, topic, count, ageHours },
