@@ -127,6 +127,18 @@ export class CallState {
     this.passing = undefined;
   }
 
+  /** Early releases of Nest 10 repeat the method without its interceptors, so `beginMethod` may not have cleared an earlier error. */
+  settleMethod(): void {
+    this.isResultPending = false;
+    this.passing = undefined;
+  }
+
+  /** The transaction of an idempotent call must roll back before any other enhancer can hide the error. */
+  failMethod(cause: unknown): void {
+    this.hasMethodFailed = true;
+    this.transaction?.fail(cause);
+  }
+
   /** Returns the state for another call in the same delivery. */
   renew(): CallState {
     const { redelivery, call, timeLimit, response } = this;

@@ -30,11 +30,9 @@ export const methodRecorder: NestInterceptor = {
     const { transaction } = state;
     state.beginMethod();
     let isPending = true;
-    const settle = () => (isPending = state.isResultPending = false);
-    // The transaction of an idempotent call must roll back before any other enhancer can hide the error.
-    const fail = (cause: unknown) => {
-      state.hasMethodFailed = true;
-      transaction?.fail(cause);
+    const settle = () => {
+      isPending = false;
+      state.settleMethod();
     };
     const observer = {
       complete: settle,
@@ -50,7 +48,7 @@ export const methodRecorder: NestInterceptor = {
       error(error: unknown) {
         settle();
         state.failure = state.passing = { error };
-        fail(error);
+        state.failMethod(error);
       },
     };
     transaction?.resume();
@@ -58,7 +56,7 @@ export const methodRecorder: NestInterceptor = {
     const handled = inDelivery(context, () => next.handle());
     const call = serialized(handled, state).pipe(tap(observer));
     // The operator `timeout` of rxjs unsubscribes while the method is still running. In rxjs 7.2, `tap` does not report that.
-    const failIfPending = () => isPending && fail(new Error('an interceptor unsubscribed before the handler finished'));
+    const failIfPending = () => isPending && state.failMethod(new Error('an interceptor unsubscribed before the handler finished'));
     return transaction === undefined ? call : call.pipe(finalize(failIfPending));
   },
 };
