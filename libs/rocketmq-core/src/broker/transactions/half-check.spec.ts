@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { SeededRandom } from '../../../testing/seeded-random.js';
 import { TransactionFixture, type Question } from '../../../testing/transaction-fixture.js';
 import {
@@ -7,6 +8,7 @@ import {
   TRANS_OP_HALF_TOPIC,
   TRANSACTION_GROUP,
 } from '../../protocol/index.js';
+import type { QueueRead } from '../readers/queue-reader.js';
 
 const SECOND = 1000;
 const ROUND = 30 * SECOND;
@@ -112,6 +114,41 @@ describe('the check of half messages', () => {
     await fixture.clock.advance(10 * SECOND);
     expect(asked()).toEqual(['a', 'a', 'a']);
     expect((await fixture.messages(TRANS_CHECK_MAX_TIME_TOPIC)).map(({ body }) => body.toString())).toEqual(['a']);
+  });
+
+  it('reads only the half messages that are due, however many wait for the end of their immunity time', async () => {
+    await open({ flushDiskType: 'ASYNC_FLUSH' });
+    fixture.connect();
+    const draft = { body: Buffer.alloc(1000) };
+    const properties = { CHECK_IMMUNITY_TIME_IN_SECONDS: '3600' };
+    for (let at = 0; at < 500; at += 1) await fixture.half(`waiting-${at}`, { draft, properties });
+    await rounds(1);
+    const read = jest.spyOn(fixture.reader, 'read');
+    for (let at = 0; at < 10; at += 1) {
+      await fixture.half(`due-${at}`, { draft });
+      await rounds(1);
+      await fixture.answer(question(at), 'commit');
+    }
+    const reads = await Promise.all(read.mock.results.map(({ value }) => value as Promise<QueueRead>));
+    const bytes = reads.flatMap(({ messages }) => messages).reduce((sum, { storeSize }) => sum + storeSize, 0);
+    expect(asked()).toHaveLength(10);
+    expect(reads.length / 10).toBeLessThan(6);
+    expect(bytes / 10).toBeLessThan(5000);
+    await fixture.clock.advance(3600 * SECOND - 10 * ROUND);
+    expect(asked()).toHaveLength(510);
+  });
+
+  it.each<[string, () => unknown]>([
+    ['is as old as the retention time', () => rounds(121)],
+    ['lies in the future because the clock was set back', () => fixture.clock.jump(-3_600_000)],
+    ['has too many others behind it', () => Promise.all(['b', 'c', 'd'].map((name) => fixture.half(name)))],
+  ])('writes a half message again during its immunity time when it %s', async (_, change) => {
+    await open({ fileReservedTime: 1 }, { stayDistanceMax: 3 });
+    await fixture.half('a', { properties: { CHECK_IMMUNITY_TIME_IN_SECONDS: '86400' } });
+    await rounds(2);
+    await change();
+    await rounds(1);
+    expect((await fixture.messages(TRANS_HALF_TOPIC)).filter(({ body }) => body.toString() === 'a')).toHaveLength(2);
   });
 
   it('gives a half message up after transactionCheckMax checks', async () => {
