@@ -15,6 +15,7 @@ const ROUND_TRIP_MS = 6;
 export class SimulatedTable {
   readonly rows = new Map<string, Row>();
   rowsRead = 0;
+  statementCount = 0;
   /** Decides whether a batch is rolled back instead of committed. */
   rollsBack = () => false;
   /** A planted fault. */
@@ -27,8 +28,8 @@ export class SimulatedTable {
   constructor(private readonly clock: FakeClock) {}
 
   /** @returns a function that commits the row */
-  insert(message: OutboxMessage): () => void {
-    const row = { message, position: (this.lastPosition += 1), isCommitted: false, dueMs: 0 };
+  insert(message: OutboxMessage, dueMs = 0): () => void {
+    const row = { message, position: (this.lastPosition += 1), isCommitted: false, dueMs };
     this.rows.set(message.id, row);
     return () => void (row.isCommitted = true);
   }
@@ -61,6 +62,7 @@ export class SimulatedTable {
   }
 
   private statement<T>(run: () => T): Promise<T> {
+    this.statementCount += 1;
     const result = this.connection.then(() => new Promise<void>((resolve) => this.clock.after(ROUND_TRIP_MS, resolve))).then(run);
     this.connection = result;
     return result;

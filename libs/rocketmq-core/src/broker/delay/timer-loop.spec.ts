@@ -262,6 +262,29 @@ describe('the timer', () => {
     expect(await bed.delivered()).toHaveLength(1498);
   });
 
+  it('reads little from the disk for each message that it delivers, however many wait between them', async () => {
+    await bed.close();
+    const disk = new SlowReadFileSystem();
+    bed = await new TimerBed({ disk, clock: new FakeClock(NOW) }).open();
+    for (let at = 0; at < 2000; at += 1) {
+      const delaySec = at % 100 === 0 ? 5 + at / 100 : 100 + (at % 300);
+      await bed.send(String(at).padEnd(500, '.'), { UNIQ_KEY: String(at), TIMER_DELAY_SEC: String(delaySec) });
+    }
+    await bed.clock.advance(1100);
+    bed = await bed.restarted();
+    disk.begun.length = 0;
+    const syncReads: typeof disk.begun = [];
+    disk.onReadSync = (path, position, length) => void syncReads.push({ path, position, length });
+    for (let second = 0; second < 30; second += 1) await bed.clock.advance(990).then(() => bed.pass(10));
+    const reads = [...syncReads, ...disk.begun];
+    const bytesIn = (folder: string) => reads.reduce((sum, { path, length }) => sum + (path.includes(folder) ? length : 0), 0);
+    expect(await bed.delivered()).toHaveLength(20);
+    expect(reads.length / 20).toBeLessThan(10);
+    expect(bytesIn('/commitlog/') / 20).toBeLessThan(1000);
+    // The timer log is read in blocks of 16 KiB.
+    expect(bytesIn('/store/') / 20).toBeLessThan(20_000);
+  });
+
   it('reads old messages in the background', async () => {
     await bed.close();
     const disk = new SlowReadFileSystem();

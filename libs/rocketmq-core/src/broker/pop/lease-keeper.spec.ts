@@ -67,6 +67,19 @@ describe('a lease that expires', () => {
     expect(row.floor).toBe(1);
   });
 
+  it('is the only one whose message is read, however many wait around it', async () => {
+    const readCounts: number[] = [];
+    read = (request) => (readCounts.push(request.maxMessages), stored(request));
+    const leases = [...pop(5000).leases()];
+    keeper.watch(leases, 3_600_000);
+    const due = leases.filter(({ queueOffset }) => queueOffset % 250 === 0);
+    // Two leases expire in each second.
+    for (const [at, lease] of due.entries()) keeper.watch([lease], 1000 * (1 + Math.floor(at / 2)));
+    await clock.advance(600_000);
+    expect(copied).toEqual(due.map(({ queueOffset }) => `G${queueOffset}`));
+    expect(readCounts).toEqual(due.map(() => 1));
+  });
+
   it('holds the floor when the flush fails', async () => {
     flush = () => Promise.reject(new Error('EIO'));
     const row = pop(1);
