@@ -65,6 +65,14 @@ export class RouteTable {
     return this.rows.get(topic)?.assumed === true;
   }
 
+  /** Whether the topic exists, but none of its brokers permits writing. @internal */
+  isReadOnly(topic: string): boolean {
+    const row = this.rows.get(topic);
+    if (row === undefined || row.assumed) return false;
+    const { queueDatas } = row.route;
+    return queueDatas.length > 0 && queueDatas.every(({ perm }) => (perm & Permission.WRITE) === 0);
+  }
+
   /** @returns whether the queues have changed, or consumers can read them now: those of an assumed route are only for sends */
   set(topic: string, route: TopicRouteData, assumed = false): boolean {
     const before = this.rows.get(topic);
