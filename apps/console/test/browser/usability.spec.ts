@@ -186,6 +186,42 @@ describe('the page of the console', () => {
     await viewer.seesColumn('Messages', 'Keys', ['1874512345678901249']);
   });
 
+  it('sends one message when its dialog is submitted twice without a pause', async () => {
+    await traffic.createTopic('receipts');
+    await start();
+    await viewer.open('topics?topic=receipts');
+    await viewer.click('Send message');
+    await viewer.fill({ Body: 'once' }, viewer.dialog);
+    const posts: string[] = [];
+    viewer.page.on('request', (request) => request.method() === 'POST' && posts.push(request.url()));
+    // The second click comes when the first has sent its request, and before the page is rendered again.
+    await viewer.page.evaluate(`{
+      const click = () => document.querySelector('[role=dialog] [type=submit]').click();
+      const send = fetch;
+      window.fetch = (url, init) => {
+        if (init?.method === 'POST') (window.fetch = send), queueMicrotask(click);
+        return send(url, init);
+      };
+      click();
+    }`);
+    await viewer.dialog.waitFor({ state: 'hidden' });
+    expect(posts).toHaveLength(1);
+    expect((await traffic.admin.messages.browse('receipts')).items).toHaveLength(1);
+  });
+
+  it('submits a dialog again after its request has failed', async () => {
+    await traffic.createTopic('vouchers');
+    await start();
+    await viewer.open('topics?topic=vouchers');
+    await viewer.click('Send message');
+    await viewer.fill({ Body: 'again' }, viewer.dialog);
+    await viewer.page.route('**/api/message', (route) => route.abort(), { times: 1 });
+    await viewer.click('Send', viewer.dialog);
+    await viewer.dialog.getByText('The console is not responding').waitFor();
+    await viewer.submit();
+    expect((await traffic.admin.messages.browse('vouchers')).items).toHaveLength(1);
+  });
+
   it('adds the final slash behind a proxy that maps its path, and offers no setting that the broker would refuse', async () => {
     const mounted = createConsole({ connection: { namesrvAddr: cluster.nameServers }, guarded: true, webRoot });
     const proxy = createServer((request, response) => {

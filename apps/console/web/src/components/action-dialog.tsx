@@ -1,6 +1,6 @@
 import { useMutation } from '@tanstack/react-query';
 import { App, Button, type ButtonProps, Flex, Form, Input, Modal } from 'antd';
-import { type ReactNode, useId, useState } from 'react';
+import { type ReactNode, useId, useRef, useState } from 'react';
 import { type Permission, useAllowed } from '../api/permissions.js';
 import { useI18n } from '../i18n/index.js';
 import { AbsentBrokers } from './absent-brokers.js';
@@ -28,6 +28,8 @@ const singleTargetActions: readonly Permission['action'][] = ['send', 'checkTran
 function ActionForm<Values, Result>({ close, ...props }: ActionProps<Values, Result> & { close: () => void }) {
   const { t } = useI18n();
   const { message } = App.useApp();
+  // A second click can come before the next render, or while the dialog fades out.
+  const isSubmitted = useRef(false);
   const action = useMutation({
     mutationFn: props.run,
     onSuccess: (result) => {
@@ -35,9 +37,13 @@ function ActionForm<Values, Result>({ close, ...props }: ActionProps<Values, Res
       void message.success(typeof success === 'string' ? success : success(result));
       close();
     },
+    onError: () => void (isSubmitted.current = false),
   });
-  // The form stays on the screen while the dialog fades out.
-  const isSubmitted = action.isPending || action.isSuccess;
+  const submit = (values: Values) => {
+    if (isSubmitted.current) return;
+    isSubmitted.current = true;
+    action.mutate(values);
+  };
   return (
     <Form<Values>
       name={useId()}
@@ -45,7 +51,7 @@ function ActionForm<Values, Result>({ close, ...props }: ActionProps<Values, Res
       layout="vertical"
       requiredMark={false}
       initialValues={props.initialValues}
-      onFinish={(values) => isSubmitted || action.mutate(values)}
+      onFinish={submit}
     >
       {!singleTargetActions.includes(props.needs.action) && <AbsentBrokers />}
       <div className="dialog-fields">{props.children}</div>
