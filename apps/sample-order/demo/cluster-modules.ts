@@ -1,6 +1,7 @@
 import type { DynamicModule } from '@nestjs/common';
 import { RocketMQModule } from 'nest-rocketmq';
 import { EmbeddedRocketMQ, EmbeddedRocketMQModule } from 'nest-rocketmq/embedded';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Database } from '../src/database/database.js';
 import { rocketmqOptions } from '../src/messaging.module.js';
@@ -12,12 +13,22 @@ import { FORMER_TOPIC } from './former-orders.listener.js';
 /** Naming the former topic lets the transaction log roll back an order of an earlier release, even if that was the first one. */
 const demoOptions = (values: Settings) => ({ ...rocketmqOptions(values), transactions: { topics: [FORMER_TOPIC, topics.refunded.topic] } });
 
+const brokerFolder = (dataFolder: string) => join(dataFolder, 'rocketmq');
+
+/** Whether an earlier release may have left messages. An external cluster cannot be asked before the listeners are declared. */
+export function mayHaveFormerTopic({ NAMESRV_ADDR, DATA_DIR }: DemoSettings): boolean {
+  if (NAMESRV_ADDR !== undefined) return true;
+  const file = join(brokerFolder(DATA_DIR), 'store', 'config', 'topics.json');
+  // The broker reads the backup if a crash has damaged the file.
+  return [file, `${file}.bak`].some((path) => existsSync(path) && readFileSync(path, 'utf8').includes(`"${FORMER_TOPIC}"`));
+}
+
 const embeddedBroker = (): DynamicModule =>
   EmbeddedRocketMQModule.forRootAsync({
     // The database comes first: if it cannot be opened, no broker is left running.
     inject: [demoSettings.KEY, Database],
     useFactory: ({ DATA_DIR, NAMESRV_PORT, BROKER_PORT, GRPC_PORT, HTTP_PORT }: DemoSettings) => ({
-      dataDir: join(DATA_DIR, 'rocketmq'),
+      dataDir: brokerFolder(DATA_DIR),
       namesrvPort: NAMESRV_PORT,
       brokerPort: BROKER_PORT,
       // With the default of 30 s, a visitor of the page would wait too long for the check of a refund.

@@ -9,7 +9,7 @@ import { RefundTransactionListener } from '../src/refunds/refund.transaction-lis
 import { RefundsController } from '../src/refunds/refunds.controller.js';
 import { RefundsService } from '../src/refunds/refunds.service.js';
 import { parseEnvFile } from '../src/settings.js';
-import { clusterModules } from './cluster-modules.js';
+import { clusterModules, mayHaveFormerTopic } from './cluster-modules.js';
 import { CountingOrdersRepository } from './counting-orders.repository.js';
 import { demoSettings } from './demo-settings.js';
 import { demoDatabase } from './demo-database.js';
@@ -39,7 +39,7 @@ const demoOrders: DynamicModule = {
 };
 
 /** What `npm start` of the repository runs in place of AppModule: the service with a broker, a carrier that fails on request, its page and the console. */
-@Module({ providers: [FormerOrdersListener, FormerTransactionListener] })
+@Module({})
 export class ShopModule {
   static async register(): Promise<DynamicModule> {
     // This also adds the variables of `.env` to the environment.
@@ -48,6 +48,8 @@ export class ShopModule {
     return {
       module: ShopModule,
       imports: [config, demoDatabase, ...clusterModules(demoSettings()), HealthModule, demoOrders, WeakPointsModule, ...pages],
+      // These listeners would create their topic in a new installation.
+      providers: mayHaveFormerTopic(demoSettings()) ? [FormerOrdersListener, FormerTransactionListener] : [],
     };
   }
 }

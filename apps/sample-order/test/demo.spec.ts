@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { NestFactory } from '@nestjs/core';
-import { RocketMQDeadLetters, RocketMQTemplate } from 'nest-rocketmq';
+import { RocketMQConnection, RocketMQDeadLetters, RocketMQTemplate } from 'nest-rocketmq';
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import request from 'supertest';
@@ -32,7 +32,22 @@ describe('the demonstration page and the console', () => {
       .expect(200, /order-events/);
   });
 
+  it('show no topic of an earlier release in a new installation', async () => {
+    const { text } = await http().get('/console/api/topics').expect(200);
+    expect([text.includes('"new-orders"'), text.includes('"orders"')]).toEqual([true, false]);
+  });
+
+  /** Restarts the service with the topic that the data folder of an earlier release contains. */
+  async function addFormerTopic(): Promise<void> {
+    const { topics } = service.app.get(RocketMQConnection).unwrap().admin();
+    if ((await topics.route('orders')) !== undefined) return;
+    await topics.createOrUpdate({ topic: 'orders', readQueueNums: 1, writeQueueNums: 1 });
+    await service.stop(true);
+    service = await startShop({ DATA_DIR: service.folder });
+  }
+
   it('cancel an order whose reminder an earlier release has sent to the topic of orders', async () => {
+    await addFormerTopic();
     const orders = service.app.get(OrdersService);
     const [, { id }] = await Promise.all([
       nextDelivery(service, 'order-confirmation'),
@@ -80,6 +95,7 @@ describe('the demonstration page and the console', () => {
   });
 
   it('handle an order once that an earlier release has left in the topic of orders', async () => {
+    await addFormerTopic();
     const payload = { orderId: 'earlier', customer: 'edsger', sku: 'book', quantity: 1 };
     for (const copy of [1, 2]) {
       const deliveries = Promise.all(['order-points', 'order-confirmation'].map((group) => nextDelivery(service, group, payload.orderId)));
