@@ -3,7 +3,7 @@ import type { Codec } from '../topics/codec.js';
 
 /** Delays the delivery of a message. Use at most one of these options. Default: no delay. */
 export interface DelayOptions {
-  /** A level of the broker's `messageDelayLevel` setting, starting at 1. */
+  /** A level of the broker's `messageDelayLevel` setting, starting at 1. Level 0 means no delay. */
   readonly delayLevel?: number;
   /** Delay in milliseconds. The broker rounds it up to its `timerPrecisionMs` (1000). */
   readonly delayMs?: number;
@@ -78,5 +78,5 @@ export function assertGeneratedId({ messageId }: MessageOptions, kind: string): 
   if (messageId !== undefined) throw new InvalidInput('messageId', `${kind} cannot have a messageId: use keys to identify it`);
 }
 
-export const isDelayed = ({ delayLevel, delayMs, deliverAt }: DelayOptions): boolean =>
-  delayLevel !== undefined || delayMs !== undefined || deliverAt !== undefined;
+export const isDelayed = ({ delayLevel = 0, delayMs, deliverAt }: DelayOptions): boolean =>
+  delayLevel !== 0 || delayMs !== undefined || deliverAt !== undefined;

@@ -17,8 +17,8 @@ export interface OutgoingMessage {
   /** Whether the broker answers only after the flush and replication for which it is configured; default true. */
   readonly waitStoreMsgOK?: boolean | undefined;
   /**
-   * Delays the delivery by a level of the broker's `messageDelayLevel`; 1 is the first. A message can have only one of `delayTimeLevel`, `delaySec`,
-   * `delayMs` and `deliverAt`.
+   * Delays the delivery by a level of the broker's `messageDelayLevel`; 1 is the first, and 0 means no delay. A message can have only one of
+   * `delayTimeLevel`, `delaySec`, `delayMs` and `deliverAt`.
    */
   readonly delayTimeLevel?: number | undefined;
   /**

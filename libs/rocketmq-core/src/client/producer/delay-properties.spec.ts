@@ -5,6 +5,8 @@ describe('delayProperty', () => {
   it.each([
     [{}, undefined],
     [{ delayTimeLevel: 3 }, ['DELAY', '3']],
+    [{ delayTimeLevel: 0 }, undefined],
+    [{ delayTimeLevel: 0, delayMs: 5 }, ['TIMER_DELAY_MS', '5']],
     [{ delaySec: 10 }, ['TIMER_DELAY_SEC', '10']],
     [{ delayMs: 0 }, ['TIMER_DELAY_MS', '0']],
     [{ deliverAt: 1_700_000_000_000 }, ['TIMER_DELIVER_MS', '1700000000000']],
@@ -14,7 +16,7 @@ describe('delayProperty', () => {
   });
 
   it.each([
-    [{ delayTimeLevel: 0 }, 'delayTimeLevel'],
+    [{ delayTimeLevel: -1 }, 'delayTimeLevel'],
     [{ delaySec: 1.5 }, 'delaySec'],
     [{ delayMs: -1 }, 'delayMs'],
     [{ deliverAt: new Date(NaN) }, 'deliverAt'],

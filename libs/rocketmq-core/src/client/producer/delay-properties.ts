@@ -9,7 +9,7 @@ const delayKinds = [
   {
     field: 'delayTimeLevel',
     property: PropertyName.DELAY,
-    textOf: ({ delayTimeLevel }: Delay) => wholeText('delayTimeLevel', delayTimeLevel, 1),
+    textOf: ({ delayTimeLevel }: Delay) => wholeText('delayTimeLevel', delayTimeLevel, 0),
   },
   { field: 'delaySec', property: PropertyName.TIMER_DELAY_SEC, textOf: ({ delaySec }: Delay) => wholeText('delaySec', delaySec, 0) },
   { field: 'delayMs', property: PropertyName.TIMER_DELAY_MS, textOf: ({ delayMs }: Delay) => wholeText('delayMs', delayMs, 0) },
@@ -28,7 +28,9 @@ export function delayProperty(message: Delay): readonly [name: string, value: st
   // Runs for every message, and few are delayed: creates no list.
   let found: (typeof delayKinds)[number] | undefined;
   for (const kind of delayKinds) {
-    if (message[kind.field] === undefined) continue;
+    const value = message[kind.field];
+    // As in Java, level 0 means no delay.
+    if (value === undefined || (value === 0 && kind.field === 'delayTimeLevel')) continue;
     if (found !== undefined)
       throw new InvalidInput(kind.field, `a message can be delayed by ${found.field} or by ${kind.field}, not by both`);
     found = kind;
