@@ -24,8 +24,8 @@ export function methodOf(flags, defaults) {
   return { rounds, fewRounds: 2 * Math.ceil(rounds / 12), warmUpTurns };
 }
 
-export const methodText = ({ rounds, fewRounds, warmUpTurns }) =>
-  `After a warm-up of at least ${warmUpTurns} turns, each contestant had ${rounds} turns, or ${fewRounds} under loads that the chart does not show. ` +
+export const methodText = ({ rounds, fewRounds, warmUpTurns }, whereFew = 'under loads that the chart does not show') =>
+  `After a warm-up of at least ${warmUpTurns} turns, each contestant had ${rounds} turns, or ${fewRounds} ${whereFew}. ` +
   `Parentheses contain 95% confidence intervals. All contestants on Node ran with \`${V8_FLAGS.join(' ')}\`.`;
 
 export const announce = (news) => console.error(`${Math.round(process.uptime())} s: ${news}`);

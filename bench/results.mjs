@@ -13,6 +13,7 @@ const SUMMARY = /(?<=<!-- summary -->)[^]*(?=<!-- end of summary -->)/;
 const headings = new Map([
   ['servers', 'Servers and clients'],
   ['servers and clients', 'Servers and clients'],
+  ['workloads', 'Workloads'],
   ['reads', 'Backlog and filters'],
   ['nest', 'Nest applications'],
   ['chain', 'Chains of transactions'],

@@ -1,21 +1,26 @@
 // Compares our servers with Apache's under the same Java load, and our client with Java's: see README.md.
-// Usage: npm run bench -- [--only apache,ours,embedded] [--other <built clone>] [--quick] [--rounds n] [--warm-up turns] [--seconds n] [--save name] …
+// Usage: npm run bench -- [--only apache,ours,embedded] [--other <built clone>|last] [--quick] [--rounds n] [--warm-up turns] [--seconds n] [--save name] …
+//        `--workloads all`, or a list such as `--workloads retries,timers`, runs the rows of workloads.mjs instead.
+import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { argsOf, choosePorts, contestants, requireBuilds, usual } from './contestants.mjs';
+import { buildLastRelease } from './last-release.mjs';
 import { startLoad, startOurLoad } from './load.mjs';
 import { announce, inRotation, methodFlags, methodOf, serverOptions, V8_FLAGS, warmUpAll } from './method.mjs';
-import { cpuSeconds, residentMib, watchMemory } from './processes.mjs';
+import { cpuSeconds, cpuSecondsWithoutCompilers, residentMib, watchMemory } from './processes.mjs';
 import { save } from './results.mjs';
 import { report } from './run-report.mjs';
+import { workloadReport, workloads, workloadSettings } from './workloads.mjs';
 
 const { values: flags } = parseArgs({
   options: {
     ...methodFlags,
     only: { type: 'string', default: 'apache,ours,embedded' },
+    workloads: { type: 'string' },
     seconds: { type: 'string' },
     settle: { type: 'string' },
     backlog: { type: 'string' },
@@ -32,10 +37,13 @@ const { values: flags } = parseArgs({
   },
 });
 const number = (name, usual, quick) => Number(flags[name] ?? (flags.quick ? quick : usual));
-const method = methodOf(flags, { rounds: 24, warmUpTurns: 8 });
+const chosenWorkloads = flags.workloads === 'all' ? Object.keys(workloads) : flags.workloads?.split(',');
+for (const name of chosenWorkloads ?? [])
+  assert(Object.hasOwn(workloads, name), `there is no workload ${name}; there are ${Object.keys(workloads).join(', ')}`);
+const method = methodOf(flags, chosenWorkloads === undefined ? { rounds: 24, warmUpTurns: 8 } : { rounds: 8, warmUpTurns: 2 });
 const options = {
   ...serverOptions,
-  other: flags.other,
+  other: flags.other === 'last' ? buildLastRelease() : flags.other,
   data: mkdtempSync(join(flags.data ?? tmpdir(), 'rocketmq-bench-')),
   seconds: number('seconds', 1, 1),
   settle: number('settle', 8, 1),
@@ -64,7 +72,8 @@ async function start(name, flush) {
   const [folder, ports] = [mkdtempSync(join(options.data, name)), await choosePorts()];
   await java.run('connect', `127.0.0.1:${ports.namesrv}`);
   const begin = performance.now();
-  const server = contestants[name].start(options, { folder, flush, ports, settings: { traceTopicEnable: true } });
+  const settings = chosenWorkloads === undefined ? { traceTopicEnable: true } : workloadSettings;
+  const server = contestants[name].start(options, { folder, flush, ports, settings });
   await java.run('first', ports.broker, 'first', 60).catch((error) => {
     throw new Error(`${name} has not started:\n${server.processes.map((one) => one.output()).join('\n')}`, { cause: error });
   });
@@ -92,12 +101,12 @@ const pairOf = (name, server, load) => ({ name, server, load, pids: [...server.p
 const underJava = (servers) => servers.map((server) => pairOf(server.name, server, java));
 
 /** Runs one command of a load program. @returns its answer, with the processor times and the memory of the server */
-async function measured({ server, load }, words) {
+async function measured({ server, load }, words, cpuOf = cpuSeconds) {
   await java.run('connect', server.nameServer);
   const pids = [server.pids, [load.pid]];
-  const [before, endWatch] = [pids.map(cpuSeconds), watchMemory(server.pids)];
+  const [before, endWatch] = [pids.map(cpuOf), watchMemory(server.pids)];
   const result = await load.run(...words);
-  const [serverUs, clientUs] = pids.map((some, at) => (cpuSeconds(some) - before[at]) * 1e6);
+  const [serverUs, clientUs] = pids.map((some, at) => (cpuOf(some) - before[at]) * 1e6);
   return { ...result, ...endWatch(), serverUs, clientUs };
 }
 
@@ -125,30 +134,61 @@ async function compare(work, pairs, { rounds, turn, warmUpTurn = turn }) {
 async function compareClients(server) {
   const ourClient = async (name, ...settings) => pairOf(name, server, await startOurLoad(server.nameServer, ...settings));
   const pairs = [pairOf('java', server, java), await ourClient('node')];
-  if (flags.other !== undefined) pairs.push(await ourClient('other', {}, flags.other));
+  if (flags.other !== undefined) pairs.push(await ourClient('other', {}, options.other));
   await compare('clientSends', [...pairs, await ourClient('traced', { enableMsgTrace: true })], { rounds: method.fewRounds, turn: send });
   // This backlog compares the clients. reads.mjs compares the brokers.
   await measured(pairs[0], ['fill', 'backlog', senders, backlog, size]);
   await compare('drains', pairs, { rounds: method.fewRounds, turn: drain });
 }
 
-// The load program loads its classes in this start, which therefore does not count.
-await stop(await start(names.at(-1), 'ASYNC_FLUSH'));
-await withServers('ASYNC_FLUSH', async (servers) => {
-  const pairs = underJava(servers);
-  for (const pair of pairs) await createNextTopic(pair);
-  await compare('sends', pairs, { rounds: method.rounds, turn: send });
-  await compare('pace', pairs, {
-    rounds: method.rounds,
-    turn: pace,
-    warmUpTurn: (pair) => pace(pair, 8 * rate),
+async function compareWorkload(name, pairs) {
+  const { count: fullCount, size: bodySize, senders: threads, isLong } = workloads[name];
+  const count = flags.quick ? fullCount / 10 : fullCount;
+  const inEach = async (...words) => {
+    for (const pair of bodySize === undefined ? pairs : []) await measured(pair, words);
+  };
+  const turnOf = (items) => async (pair) => {
+    if (bodySize !== undefined) return measured(pair, ['fill', name, threads, items, bodySize], cpuSecondsWithoutCompilers);
+    await measured(pair, ['prepare', items]);
+    return measured(pair, ['turn', items], cpuSecondsWithoutCompilers);
+  };
+  await inEach('open', name);
+  await compare(name, pairs, {
+    rounds: isLong ? method.fewRounds : method.rounds,
+    turn: turnOf(count),
+    warmUpTurn: turnOf(isLong ? count / 10 : count),
   });
-  const ours = servers.find(({ name }) => name === 'ours');
-  if (ours !== undefined) await compareClients(ours);
-});
-await withServers('SYNC_FLUSH', (servers) => compare('syncSends', underJava(servers), { rounds: method.fewRounds, turn: send }));
-while (results.starts[names[0]].length < method.fewRounds) await withServers('ASYNC_FLUSH');
-const text = report(results, method, options);
+  await inEach('close');
+}
+
+async function runWorkloads() {
+  await withServers('ASYNC_FLUSH', async (servers) => {
+    for (const name of chosenWorkloads) await compareWorkload(name, underJava(servers));
+  });
+  return workloadReport(results, method);
+}
+
+async function runServersAndClients() {
+  // The load program loads its classes in this start, which therefore does not count.
+  await stop(await start(names.at(-1), 'ASYNC_FLUSH'));
+  await withServers('ASYNC_FLUSH', async (servers) => {
+    const pairs = underJava(servers);
+    for (const pair of pairs) await createNextTopic(pair);
+    await compare('sends', pairs, { rounds: method.rounds, turn: send });
+    await compare('pace', pairs, {
+      rounds: method.rounds,
+      turn: pace,
+      warmUpTurn: (pair) => pace(pair, 8 * rate),
+    });
+    const ours = servers.find(({ name }) => name === 'ours');
+    if (ours !== undefined) await compareClients(ours);
+  });
+  await withServers('SYNC_FLUSH', (servers) => compare('syncSends', underJava(servers), { rounds: method.fewRounds, turn: send }));
+  while (results.starts[names[0]].length < method.fewRounds) await withServers('ASYNC_FLUSH');
+  return report(results, method, options);
+}
+
+const text = await (chosenWorkloads === undefined ? runServersAndClients() : runWorkloads());
 console.log(text);
 if (flags.save !== undefined) save(flags.save, text);
 process.exit(0);

@@ -4,7 +4,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,8 @@ public final class Load {
     private static final int SEND_TIMEOUT_MS = 10_000;
     private static long clients;
 
+    /** The open workload of each contestant, by its name server. */
+    private final Map<String, Workload> workloads = new HashMap<>();
     private String nameServer;
 
     private Load(String nameServer) {
@@ -66,6 +70,17 @@ public final class Load {
                 return drain(words[1], words[2], Long.parseLong(words[3]), words.length > 4 ? words[4] : "*");
             case "pace":
                 return pace(words[1], words[2], Integer.parseInt(words[3]), Integer.parseInt(words[4]), Integer.parseInt(words[5]));
+            case "open":
+                workloads.put(nameServer, Workloads.open(words[1], this));
+                return "{}";
+            case "prepare":
+                workloads.get(nameServer).prepare(Integer.parseInt(words[1]));
+                return "{}";
+            case "turn":
+                return workloads.get(nameServer).turn(Integer.parseInt(words[1]));
+            case "close":
+                workloads.remove(nameServer).close();
+                return "{}";
             default:
                 throw new IllegalArgumentException(words[0]);
         }
@@ -78,7 +93,10 @@ public final class Load {
     }
 
     private DefaultMQProducer producer() throws Exception {
-        DefaultMQProducer producer = new DefaultMQProducer("bench-producer");
+        return started(new DefaultMQProducer("bench-producer"));
+    }
+
+    DefaultMQProducer started(DefaultMQProducer producer) throws Exception {
         producer.setNamesrvAddr(nameServer);
         producer.setInstanceName("bench-" + ++clients);
         producer.setSendMsgTimeout(SEND_TIMEOUT_MS);
@@ -89,6 +107,12 @@ public final class Load {
     }
 
     private DefaultMQPushConsumer consumer(String topic, String tag, String group, MessageListenerConcurrently listener) throws Exception {
+        DefaultMQPushConsumer consumer = unstartedConsumer(topic, tag, group, listener);
+        consumer.start();
+        return consumer;
+    }
+
+    DefaultMQPushConsumer unstartedConsumer(String topic, String tag, String group, MessageListenerConcurrently listener) throws Exception {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
         consumer.setNamesrvAddr(nameServer);
         consumer.setInstanceName("bench-" + ++clients);
@@ -97,7 +121,6 @@ public final class Load {
         consumer.setHeartbeatBrokerInterval(2000);
         consumer.subscribe(topic, tag);
         consumer.registerMessageListener(listener);
-        consumer.start();
         return consumer;
     }
 
@@ -259,7 +282,7 @@ public final class Load {
     }
 
     /** With the key, tag and property of labels.mjs. */
-    private static Message labelled(String topic, byte[] body) {
+    static Message labelled(String topic, byte[] body) {
         int n = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
         Message message = new Message(topic, "TagA", "order-" + (n >>> n % 11), body);
         message.putUserProperty("customer", "x".repeat(4 + n % 17));
