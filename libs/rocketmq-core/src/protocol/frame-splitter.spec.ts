@@ -84,6 +84,13 @@ describe('FrameSplitter', () => {
     expect(splitters.map((splitter) => splitter.bufferedSize)).toEqual(Array<number>(40).fill(100));
   });
 
+  it('allocates the memory for a body of 1 MiB only once when it arrives in the chunks of a socket', () => {
+    const bytes = frameOf(1024 * 1024 + 300);
+    const splitter = new FrameSplitter();
+    split([bytes.subarray(0, 65_536)], splitter);
+    expect(splitter.reservedSize).toBe(bytes.length);
+  });
+
   it.each([
     ['too short', 3, 0],
     ['negative', -5, 0],

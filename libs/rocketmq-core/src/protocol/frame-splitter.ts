@@ -3,6 +3,9 @@ import { checkPrefix, defaultFrameLimits, PREFIX_SIZE, type FrameLimits } from '
 // Memory for a frame up to this size is allocated at once. For larger frames it grows with the received bytes, so that a length word alone does not
 // cost 16 MiB.
 const EAGER_SIZE_MAX = 65_536;
+// Each outgrown buffer is garbage, and Node 24 collects its whole heap for every 64 MiB of such garbage. Up to this size, a frame therefore grows by
+// a large factor, and only then does it double.
+const FAST_GROWTH = { factor: 32, sizeMax: 2 * 1024 * 1024 };
 
 type Deliver = (bytes: Buffer, from: number, to: number) => void;
 
@@ -26,6 +29,11 @@ export class FrameSplitter {
   /** Bytes of the incomplete frame. */
   get bufferedSize(): number {
     return this.filled;
+  }
+
+  /** @internal The memory that the incomplete frame takes, including the room for bytes that have not arrived. */
+  get reservedSize(): number {
+    return this.partial?.length ?? 0;
   }
 
   /**
@@ -75,8 +83,8 @@ export class FrameSplitter {
 
   private reserve(partial: Buffer, needed: number): Buffer {
     if (needed <= partial.length) return partial;
-    const size = this.wanted <= this.eagerSizeMax ? this.wanted : Math.min(this.wanted, Math.max(EAGER_SIZE_MAX, needed * 2));
-    const grown = Buffer.allocUnsafe(size);
+    const allowed = Math.max(this.eagerSizeMax, EAGER_SIZE_MAX, needed * 2, Math.min(needed * FAST_GROWTH.factor, FAST_GROWTH.sizeMax));
+    const grown = Buffer.allocUnsafe(Math.min(this.wanted, allowed));
     partial.copy(grown, 0, 0, this.filled);
     return grown;
   }

@@ -56,7 +56,7 @@ export class Intake {
     this.give(size);
   }
 
-  /** @param size bytes of the frame that is being received */
+  /** @param size the memory that is reserved for the frame that is being received */
   partial(size: number): void {
     const growth = size - this.partialBytes;
     this.partialBytes = size;

@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { FakeClock, streamPair } from '../../testing/index.js';
 import { HeartBeat } from '../protocol/index.js';
 import { silentLogger } from '../runtime/index.js';
@@ -48,6 +49,19 @@ describe('the limits for all connections', () => {
       running.pop()?.();
     }
     expect(input.used).toBe(0);
+  });
+
+  it.each([100, 65_536, 1_500_000])('count all the memory of a large frame of which %d bytes have arrived', async (size) => {
+    const { caller, clock, input, peers } = create(1);
+    const frame = Buffer.concat(caller.encode(caller.call(HeartBeat, {}, { body: Buffer.alloc(8_000_000), address: '' }), 1, 0));
+    const allocate = jest.spyOn(Buffer, 'allocUnsafe');
+    peers[0]?.remote.write([frame.subarray(0, size)]);
+    await clock.settle();
+    const largest = Math.max(...allocate.mock.calls.map(([allocated]) => allocated));
+    allocate.mockRestore();
+    expect(input.used).toBe(largest);
+    expect(largest).toBeLessThanOrEqual(Math.max(65_536, 32 * size));
+    expect(largest).toBeLessThanOrEqual(Math.max(2 * 1024 * 1024, 2 * size));
   });
 
   it('hold against many fair shares, and leave room for small answers', () => {

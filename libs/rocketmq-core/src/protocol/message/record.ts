@@ -74,6 +74,8 @@ export interface RecordPlace {
   readonly storeTimestamp: number;
   /** Adds the property `__CRC32#` over the whole record. As Java: enabledAppendPropCRC. */
   readonly appendPropertyCrc?: boolean;
+  /** @internal The `crc32` of the body, if the caller has a faster way to compute it. */
+  readonly bodyCrc?: number;
 }
 
 const hostSize = (host: HostAddress) => host.ip.length + 4;
@@ -165,7 +167,7 @@ export function writeRecord(target: Words, at: number, content: RecordOf<Propert
 /** Leaves out size and magic, which depend on the rest of the record. @returns the position of the body length */
 function writeHead(target: Words, at: number, content: RecordOf<Properties>, place: RecordPlace): number {
   const { view } = target;
-  view.setInt32(at + RecordPosition.bodyCrc, crc32(content.body));
+  view.setInt32(at + RecordPosition.bodyCrc, place.bodyCrc ?? crc32(content.body));
   view.setInt32(at + RecordPosition.queueId, content.queueId);
   view.setInt32(at + RecordPosition.flag, content.flag);
   target.setInt64(at + RecordPosition.queueOffset, place.queueOffset);

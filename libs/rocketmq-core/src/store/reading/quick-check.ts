@@ -3,7 +3,7 @@ import type { ConsumeQueue } from '../consume-queue/consume-queue.js';
 import { ENTRY_SIZE, hasTagsCode } from '../consume-queue/entry-layout.js';
 import { queueTagsCode } from '../dispatch/builders.js';
 import type { EntryExtent } from './entry-selection.js';
-import type { Checksum } from './record-checksum.js';
+import type { Checksum } from '../record-checksum.js';
 
 /** The entries that a read has used. */
 export interface ReadRange {

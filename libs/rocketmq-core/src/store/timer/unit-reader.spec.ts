@@ -80,6 +80,17 @@ describe('UnitReader', () => {
     expect(reader.read(first)).toMatchObject({ physicalOffset: 0 });
   });
 
+  it.each(['forwards', 'back'])('reads the recent units of a burst %s with less than one read for every ten', async (way) => {
+    const { log, reader } = openOn(files, 0);
+    const positions = write(log, 0, MANY).slice(0, 3000);
+    const offsets = positions.map((_, i) => i);
+    if (way === 'back') [positions, offsets].forEach((list) => list.reverse());
+    let syncReads = 0;
+    files.onReadSync = () => void (syncReads += 1);
+    expect(await offsetsAt(reader, positions)).toEqual(offsets);
+    expect(syncReads + files.begun.length).toBeLessThan(positions.length / 10);
+  });
+
   it('reads a unit whose neighbour cannot be read', async () => {
     const before = openOn(files, 0).log;
     const [first = -1, , third = -1] = write(before, 0, 200);

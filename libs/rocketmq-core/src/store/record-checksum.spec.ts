@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
-import { crc32 } from '../../base/index.js';
-import { loadNativeCrc32 } from '../../runtime/index.js';
+import { crc32 } from '../base/index.js';
+import { loadNativeCrc32 } from '../runtime/index.js';
 import { createRecordChecksum } from './record-checksum.js';
 
 describe('the checksum of records', () => {
