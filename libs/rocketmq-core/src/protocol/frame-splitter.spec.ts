@@ -87,6 +87,7 @@ describe('FrameSplitter', () => {
   it('allocates the memory for a body of 1 MiB only once when it arrives in the chunks of a socket', () => {
     const bytes = frameOf(1024 * 1024 + 300);
     const splitter = new FrameSplitter();
+    splitter.hasMemoryToSpare = true;
     split([bytes.subarray(0, 65_536)], splitter);
     expect(splitter.reservedSize).toBe(bytes.length);
   });

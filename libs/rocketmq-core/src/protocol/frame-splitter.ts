@@ -4,13 +4,15 @@ import { checkPrefix, defaultFrameLimits, PREFIX_SIZE, type FrameLimits } from '
 // cost 16 MiB.
 const EAGER_SIZE_MAX = 65_536;
 // Each outgrown buffer is garbage, and Node 24 collects its whole heap for every 64 MiB of such garbage. Up to this size, a frame therefore grows by
-// a large factor, and only then does it double.
+// a large factor if there is memory to spare. Otherwise it doubles.
 const FAST_GROWTH = { factor: 32, sizeMax: 2 * 1024 * 1024 };
 
 type Deliver = (bytes: Buffer, from: number, to: number) => void;
 
 /** Splits a byte stream into whole frames, each with its length word. */
 export class FrameSplitter {
+  /** @internal Whether a frame may reserve many times the bytes that have arrived. */
+  hasMemoryToSpare = false;
   /** The received part of an incomplete frame. */
   private partial: Buffer | undefined;
   private filled = 0;
@@ -83,7 +85,8 @@ export class FrameSplitter {
 
   private reserve(partial: Buffer, needed: number): Buffer {
     if (needed <= partial.length) return partial;
-    const allowed = Math.max(this.eagerSizeMax, EAGER_SIZE_MAX, needed * 2, Math.min(needed * FAST_GROWTH.factor, FAST_GROWTH.sizeMax));
+    const generous = this.hasMemoryToSpare ? Math.min(needed * FAST_GROWTH.factor, FAST_GROWTH.sizeMax) : 0;
+    const allowed = Math.max(this.eagerSizeMax, EAGER_SIZE_MAX, needed * 2, generous);
     const grown = Buffer.allocUnsafe(Math.min(this.wanted, allowed));
     partial.copy(grown, 0, 0, this.filled);
     return grown;

@@ -20,6 +20,11 @@ export class Budget {
     return this.taken >= this.max;
   }
 
+  /** Whether memory may be reserved for bytes that have not arrived. The rest of the budget is kept for those that have. */
+  get isPlentiful(): boolean {
+    return this.taken < this.max / 4;
+  }
+
   /** What one connection may use although the budget is exhausted. Thousands of full shares would be gigabytes, so they shrink at twice the budget. */
   share(fairShareSize: number): number {
     return this.taken < 2 * this.max ? fairShareSize : Math.min(fairShareSize, SHARE_SIZE_MIN);

@@ -9,7 +9,7 @@ import { Connection, type ConnectionTraits } from './connection.js';
 import { TurnFlush } from './outbox.js';
 
 /** The connections of one server. Each request runs until the test calls its entry in `running`. */
-function create(count: number, limits = defaultLimits) {
+function create(count: number, limits = defaultLimits, inputSize = 1_000_000) {
   const clock = new FakeClock();
   const running: (() => void)[] = [];
   const traits: ConnectionTraits = {
@@ -17,7 +17,7 @@ function create(count: number, limits = defaultLimits) {
     logger: silentLogger,
     limits,
     accepted: true,
-    input: new Budget(1_000_000),
+    input: new Budget(inputSize),
     output: new Budget(1_000_000),
     turns: new TurnFlush(clock),
     caller: new Caller(defaultIdentity),
@@ -62,6 +62,20 @@ describe('the limits for all connections', () => {
     expect(input.used).toBe(largest);
     expect(largest).toBeLessThanOrEqual(Math.max(65_536, 32 * size));
     expect(largest).toBeLessThanOrEqual(Math.max(2 * 1024 * 1024, 2 * size));
+  });
+
+  it('let a send pass while many slow peers have only begun their large frames', async () => {
+    const { caller, clock, running, peers } = create(101, defaultLimits, 32 * 1024 * 1024);
+    const frameOf = (size: number) =>
+      Buffer.concat(caller.encode(caller.call(HeartBeat, {}, { body: Buffer.alloc(size), address: '' }), 1, 0));
+    const [large, small] = [frameOf(4_000_000), frameOf(500_000)];
+    for (const { remote } of peers.slice(1)) remote.write([large.subarray(0, 65_536)]);
+    for (let at = 0; at < small.length; at += 65_536) {
+      await clock.settle();
+      peers[0]?.remote.write([small.subarray(at, at + 65_536)]);
+    }
+    await clock.settle();
+    expect(running).toHaveLength(1);
   });
 
   it('hold against many fair shares, and leave room for small answers', () => {
