@@ -18,8 +18,8 @@ export const workloads = {
   transactions: { title: 'Transactions', count: 10_000, least: 1 },
   'fan-out': { title: 'Messages to each of 50 groups', count: 2000, least: 1 },
   query: { title: 'Queries by key', count: 4000, least: 0.45 },
-  level: { title: 'Messages through one delay level', count: 15_000, least: 1 },
-  retries: { title: 'Retries in a storm', count: 15_000, least: 0.8 },
+  level: { title: 'Messages through one delay level', count: 30_000, least: 1 },
+  retries: { title: 'Retries in a storm', count: 20_000, least: 0.8 },
   levels: { title: '400 messages a second through 16 delay levels', count: 600, mostCpu: 1.1 },
   timers: { title: 'Timers, 200,000 due at once', count: 200_000, isLong: true, least: 1 },
   '64k': { title: 'Sends of 64 KiB', count: 2000, size: 65_536, senders: 16, least: 0.95 },
@@ -33,7 +33,7 @@ function rowsOf({ title, least, mostCpu }, turns) {
   if (mostCpu !== undefined) return [[`${title}, server CPU µs for each`, turns, cpu, { apache: { most: mostCpu }, other: { most: 1 } }]];
   return [
     [`${title}, per second`, turns, rate, { apache: { least }, other: NO_SLOWER }],
-    ['… server CPU µs for each', turns, cpu],
+    ['… server CPU µs for each', turns, cpu, { other: { most: 1 } }],
   ];
 }
 
