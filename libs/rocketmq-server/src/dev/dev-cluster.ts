@@ -110,7 +110,7 @@ export class DevCluster {
     if (existsSync(join(dataDir, 'commitlog')))
       this.logger.log(
         'warn',
-        "this folder contains a standalone broker's store, which is being ignored: to use that store, pass this folder to rocketmq-broker --storePathRootDir",
+        "this folder contains a standalone broker's store, which is being ignored: to use that store, pass this folder to rocketmq-broker --storePathRootDir, or rename it to store inside another folder and pass that folder as --dataDir",
         { dataDir },
       );
     const addresses = { namesrvAddr, bindAddress, allowAnonymous, brokerIP1, listenPort };
