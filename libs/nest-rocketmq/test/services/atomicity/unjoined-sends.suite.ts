@@ -2,17 +2,23 @@ import { unjoinedSends } from '../../backend/unjoined-sends.suite.js';
 import type { World } from '../database/world.js';
 import { refusal } from './joining.suite.js';
 
-/** @param seesManual whether the adapter sees the transactions that have no callback */
-export function unjoinedSqlSends(world: World, { seesManual = true } = {}): void {
+export function unjoinedSqlSends(world: World): void {
   const options = { isolationLevel: 'READ COMMITTED' } as const;
 
   unjoinedSends(async (rocketmq) => {
     const service = await world.start({ ...options, rocketmq });
-    const { transactions, transactional = [], isByHand } = world.library.ordinary;
+    const { transactions, transactional = [], isByHand, isByHandUnseen } = world.library.ordinary;
     const ways = [transactions, transactional].flat().map((begin) => ({ begin, isManual: isByHand?.(begin) === true }));
     const { database, template, warnings } = service;
     const published = () => service.outboxSent().then(() => world.published());
-    return { database, template, warnings, topic: world.topic, published, ways: ways.filter(({ isManual }) => seesManual || !isManual) };
+    return {
+      database,
+      template,
+      warnings,
+      topic: world.topic,
+      published,
+      ways: ways.filter(({ isManual }) => !(isManual && isByHandUnseen)),
+    };
   });
 
   it('warns about a database.transaction inside a transaction of the library alone, unless it joins that transaction', async () => {

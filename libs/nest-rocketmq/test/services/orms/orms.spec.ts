@@ -70,7 +70,7 @@ describe.each([
 
     if (usesOrms) nestModule(world, name, tools, url);
     reasonContract(world);
-    unjoinedSqlSends(world, { seesManual: false });
+    unjoinedSqlSends(world);
 
     it("recognizes a conflict inside the library's error", async () => {
       expect(await world.library.ordinary.run(CONFLICT[dialect]).then(String, isConflict)).toBe(true);
