@@ -40,7 +40,7 @@ const number = (name, usual, quick) => Number(flags[name] ?? (flags.quick ? quic
 const chosenWorkloads = flags.workloads === 'all' ? Object.keys(workloads) : flags.workloads?.split(',');
 for (const name of chosenWorkloads ?? [])
   assert(Object.hasOwn(workloads, name), `there is no workload ${name}; there are ${Object.keys(workloads).join(', ')}`);
-const method = methodOf(flags, chosenWorkloads === undefined ? { rounds: 24, warmUpTurns: 8 } : { rounds: 8, warmUpTurns: 2 });
+const method = methodOf(flags, chosenWorkloads === undefined ? { rounds: 24, warmUpTurns: 8 } : { rounds: 6, warmUpTurns: 1 });
 const options = {
   ...serverOptions,
   other: flags.other === 'last' ? buildLastRelease() : flags.other,
@@ -153,10 +153,13 @@ async function compareWorkload(name, pairs) {
     return measured(pair, ['turn', items], cpuSecondsWithoutCompilers);
   };
   await inEach('open', name);
+  const warmUpTurn = turnOf(isLong ? count / 10 : count);
+  // The first round does not count either.
+  const beforeFirstRound = new Set(pairs);
   await compare(name, pairs, {
     rounds: isLong ? method.fewRounds : method.rounds,
-    turn: turnOf(count),
-    warmUpTurn: turnOf(isLong ? count / 10 : count),
+    turn: (pair) => (beforeFirstRound.delete(pair) ? warmUpTurn : turnOf(count))(pair),
+    warmUpTurn,
   });
   await inEach('close');
 }
