@@ -47,14 +47,15 @@ export async function warmUpAll(contestants, { warmUpTurns }, turn) {
 /**
  * Gives each contestant one turn in each round, in an order that reverses. An extra round comes first and does not count.
  * @param turn loads one contestant, and returns the totals of that turn, including its `count` and `seconds`
+ * @param uncountedTurn replaces `turn` in the extra round
  * @returns the turns of each contestant, by its name
  */
-export async function inRotation(contestants, rounds, turn) {
+export async function inRotation(contestants, rounds, turn, uncountedTurn = turn) {
   const turns = Object.fromEntries(contestants.map(({ name }) => [name, []]));
   for (let round = 0; round <= rounds; round++) {
     const rates = [];
     for (const contestant of round % 2 === 0 ? contestants : contestants.toReversed()) {
-      const totals = await turn(contestant);
+      const totals = await (round > 0 ? turn : uncountedTurn)(contestant);
       if (round > 0) turns[contestant.name].push(totals);
       rates.push(`${contestant.name} ${Math.round(totals.count / totals.seconds)}/s`);
     }

@@ -125,10 +125,10 @@ async function pace(pair, perSecond = rate) {
   return measured(pair, ['pace', topic, topic, perSecond, seconds, size]);
 }
 
-async function compare(work, pairs, { rounds, turn, warmUpTurn = turn }) {
+async function compare(work, pairs, { rounds, turn, warmUpTurn = turn, uncountedTurn }) {
   announce(`measuring ${work}`);
   await warmUpAll(pairs, method, warmUpTurn);
-  results[work] = await inRotation(pairs, rounds, turn);
+  results[work] = await inRotation(pairs, rounds, turn, uncountedTurn);
 }
 
 async function compareClients(server) {
@@ -144,24 +144,19 @@ async function compareClients(server) {
 async function compareWorkload(name, pairs) {
   const { count: fullCount, size: bodySize, senders: threads, isLong } = workloads[name];
   const count = flags.quick ? fullCount / 10 : fullCount;
-  const inEach = async (...words) => {
-    for (const pair of bodySize === undefined ? pairs : []) await measured(pair, words);
+  const compareTurns = (takeTurn) => {
+    const warmUpTurn = (pair) => takeTurn(pair, isLong ? count / 10 : count);
+    const rounds = isLong ? method.fewRounds : method.rounds;
+    return compare(name, pairs, { rounds, turn: (pair) => takeTurn(pair, count), warmUpTurn, uncountedTurn: warmUpTurn });
   };
-  const turnOf = (items) => async (pair) => {
-    if (bodySize !== undefined) return measured(pair, ['fill', name, threads, items, bodySize], cpuSecondsWithoutCompilers);
+  if (bodySize !== undefined)
+    return compareTurns((pair, items) => measured(pair, ['fill', name, threads, items, bodySize], cpuSecondsWithoutCompilers));
+  for (const pair of pairs) await measured(pair, ['open', name]);
+  await compareTurns(async (pair, items) => {
     await measured(pair, ['prepare', items]);
     return measured(pair, ['turn', items], cpuSecondsWithoutCompilers);
-  };
-  await inEach('open', name);
-  const warmUpTurn = turnOf(isLong ? count / 10 : count);
-  // The first round does not count either.
-  const beforeFirstRound = new Set(pairs);
-  await compare(name, pairs, {
-    rounds: isLong ? method.fewRounds : method.rounds,
-    turn: (pair) => (beforeFirstRound.delete(pair) ? warmUpTurn : turnOf(count))(pair),
-    warmUpTurn,
   });
-  await inEach('close');
+  for (const pair of pairs) await measured(pair, ['close']);
 }
 
 async function runWorkloads() {
