@@ -13,6 +13,7 @@ import {
   inSeconds,
   message,
   names,
+  type RawCall,
   RawClient,
   receiving,
   seconds,
@@ -85,17 +86,24 @@ describe('a broker with the limits of a machine of 512 MiB, beside an honest gRP
     return copy;
   }
 
-  async function roundTrip() {
+  /** The gateway gives a broker three seconds of real time, which an overloaded machine can exceed. The SDKs then ask again. */
+  async function receiveAsSdk(): Promise<RawCall> {
+    const call = await honest.receive('honest', 'honest');
+    return call.code === 'PROXY_TIMEOUT' ? receiveAsSdk() : call;
+  }
+
+  async function roundTrip(receive = () => honest.receive('honest', 'honest')) {
     expect((await honest.send('honest', 'here')).code).toBe('OK');
-    const messages = await honest.take(1, 'honest', 'honest');
-    expect([bodiesOf(messages), (await honest.ack('honest', 'honest', handleOf(messages[0]))).code]).toEqual([['here'], 'OK']);
+    const { code, messages } = await receive();
+    expect([code, bodiesOf(messages)]).toEqual(['OK', ['here']]);
+    expect((await honest.ack('honest', 'honest', handleOf(messages[0]))).code).toBe('OK');
   }
 
   /** The honest client works during the abuse, and while its connections are still open. */
   async function survives(abuse: () => Promise<unknown>) {
     const state = { isOver: false };
     const work = async () => {
-      while (!state.isOver) await roundTrip();
+      while (!state.isOver) await roundTrip(receiveAsSdk);
     };
     await Promise.all([work(), abuse().finally(() => (state.isOver = true))]);
     await roundTrip();
