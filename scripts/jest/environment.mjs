@@ -1,4 +1,4 @@
-// Jest's environment for Node, without four costs that have nothing to do with the tests.
+// Jest's environment for Node, without five costs that have nothing to do with the tests.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setFlagsFromString } from 'node:v8';
 import vm from 'node:vm';
@@ -15,9 +15,28 @@ const { createContext } = vm;
 /** Jest compares buffers as objects with one property for each byte, which takes seconds for a megabyte. */
 const areEqualBuffers = (a, b) => (Buffer.isBuffer(a) && Buffer.isBuffer(b) ? a.equals(b) : undefined);
 
+const hasConcurrentTest = ({ children }) => children.some((child) => (child.type === 'test' ? child.concurrent : hasConcurrentTest(child)));
+
+/**
+ * jest-circus keeps the running test in an AsyncLocalStorage, and before Node 24 an enabled storage slows every promise of the process. While tests
+ * run one at a time, a variable gives the same answer.
+ */
+function keepStoreInVariable(storage) {
+  let current;
+  storage.getStore = () => current;
+  storage.run = (store, task) => {
+    const outer = current;
+    current = store;
+    return task().finally(() => (current = outer));
+  };
+}
+
+const isStoreOfCircus = (store) => store?.test?.type === 'test' || store?.describeBlock?.type === 'describeBlock';
+
 export default class Environment extends TestEnvironment {
   #storages = new Set();
   #hasTester = false;
+  #isSequential = false;
 
   constructor(config, context) {
     // An ordinary global object. Jest's own is a proxy, through which each read of `Buffer`, `Math` or `Map` would go.
@@ -32,14 +51,20 @@ export default class Environment extends TestEnvironment {
   async setup() {
     await super.setup();
     const storages = this.#storages;
+    const isSequential = () => this.#isSequential;
     // Built-in modules are the same inside and outside of a test's context.
-    prototype.run = function (...args) {
+    prototype.run = function (store, ...rest) {
+      if (isStoreOfCircus(store) && isSequential()) {
+        keepStoreInVariable(this);
+        return this.run(store, ...rest);
+      }
       storages.add(this);
-      return run.apply(this, args);
+      return run.call(this, store, ...rest);
     };
   }
 
-  handleTestEvent({ name }) {
+  handleTestEvent({ name }, state) {
+    if (name === 'run_start') this.#isSequential = !hasConcurrentTest(state.rootDescribeBlock);
     if (name !== 'setup' || this.#hasTester) return;
     this.#hasTester = true;
     this.global.expect.addEqualityTesters([areEqualBuffers]);

@@ -36,7 +36,7 @@ export default class SharedEnvironment extends Environment {
   }
 
   handleTestEvent(event, state) {
-    super.handleTestEvent(event);
+    super.handleTestEvent(event, state);
     // Not earlier: jest-circus must load with the real timers, because it limits the real time of a test.
     if (event.name === 'setup') this.#time.start();
     if (event.name === 'test_start') {
