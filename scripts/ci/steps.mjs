@@ -95,7 +95,8 @@ const stackStep = (stack) => ({
 
 /**
  * In the order in which they start. Steps with `isBackground` need only processor time and have no deadline inside, so they run
- * at the lowest priority and use what the others leave while they wait. A step with `isAlone` waits for their end.
+ * at the lowest priority and use what the others leave while they wait. Steps with `isInSecondLane` have deadlines, so they keep the normal priority,
+ * and run one at a time beside the steps that follow. A step with `isAlone` waits for the end of both kinds.
  */
 export const ciSteps = {
   start: { command: 'node scripts/checks/start.mjs', inputs: inputs.start },
@@ -131,8 +132,8 @@ export const ciSteps = {
   site: { command: npm('test:site'), inputs: inputs.site },
   interop: { command: npm('test:interop'), inputs: inputs.interop },
   clients: { command: npm('test:clients'), inputs: inputs.clients },
+  sample: { command: 'node scripts/checks/sample.mjs', inputs: inputs.sample, isInSecondLane: true },
   packages: { command: built('node scripts/checks/packages.mjs'), inputs: inputs.packages },
-  sample: { command: 'node scripts/checks/sample.mjs', inputs: inputs.sample },
   outage: { command: built('node bench/failover.mjs --only ours --runs 1 --slow-runs 0 --margin 2'), inputs: inputs.outage, isAlone: true },
 };
 
@@ -158,7 +159,7 @@ const WITH_NEWEST = [
 
 /**
  * The breadth that CI lacks, at the size of CI. If the step with `isPrerequisite` fails, no other runs. The database tests spend half of their time
- * waiting, so the steps with `isInSecondLane` run beside them, one at a time. They have deadlines, and therefore keep the normal priority.
+ * waiting, so the second lane runs beside them.
  */
 export const releaseSteps = {
   install: { command: built('node scripts/ci/install-release.mjs'), inputs: [], isPrerequisite: true },
