@@ -14,6 +14,8 @@ interface Options {
   readonly refreshing?: Promise<void>;
   /** The first queue waits for a connection until this resolves. */
   readonly connecting?: Promise<void>;
+  /** The broker answers a commit when this resolves. */
+  readonly answering?: Promise<void>;
 }
 
 function create(options: Options = {}) {
@@ -28,7 +30,7 @@ function create(options: Options = {}) {
     calls: {
       consumerOffset: () =>
         options.failing === true ? Promise.reject(new OperationFailed('timeout', 'late')) : Promise.resolve(options.stored),
-      commitOffset: (_, of, offset) => tell(`sync ${of.queue.queueId} ${offset}`),
+      commitOffset: (_, of, offset) => tell(`sync ${of.queue.queueId} ${offset}`).then(() => options.answering),
       commitOffsetOneway: async (_, of, offset) => {
         if (options.connecting !== undefined && of.queue.queueId === 0) await options.connecting;
         await tell(`oneway ${of.queue.queueId} ${offset}`);
@@ -52,6 +54,23 @@ function create(options: Options = {}) {
 }
 
 describe('RemoteOffsets', () => {
+  it('stores the first offset of a topic alone, and does not delay another topic for it', async () => {
+    const answer = deferred<void>();
+    const { offsets, reported } = create({ answering: answer.promise });
+    const stores = [offsets.storeFirst(queue, 1), offsets.storeFirst(other, 2), offsets.storeFirst({ ...queue, topic: 'U' }, 3)];
+    await new Promise(setImmediate);
+    expect(reported).toEqual(['sync 0 1', 'sync 0 3']);
+    answer.resolve();
+    await Promise.all(stores);
+    expect(reported).toEqual(['sync 0 1', 'sync 0 3', 'sync 1 2']);
+  });
+
+  it('fails the waiting first offsets without further requests when the broker does not answer', async () => {
+    const { offsets, reported } = create({ failing: true });
+    const results = await Promise.allSettled([offsets.storeFirst(queue, 1), offsets.storeFirst(other, 2)]);
+    expect([results.map(({ status }) => status), reported]).toEqual([['rejected', 'rejected'], ['sync 0 1']]);
+  });
+
   it('fetches the stored offset without making it the next commit', async () => {
     const { offsets } = create({ stored: 7 });
     expect(await offsets.fetch(queue)).toBe(7);

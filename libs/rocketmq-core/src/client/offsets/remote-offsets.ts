@@ -24,6 +24,9 @@ const CALL_TIMEOUT_MS = 5000;
 
 /** The offsets of a group, stored by the brokers of its queues. */
 export class RemoteOffsets extends OffsetTable implements GroupOffsets {
+  /** By topic and broker: the running `storeFirst` for which the other queues wait. */
+  private readonly leadingStores = new Map<string, Promise<void>>();
+
   constructor(private readonly parts: RemoteOffsetsParts) {
     super();
   }
@@ -47,9 +50,21 @@ export class RemoteOffsets extends OffsetTable implements GroupOffsets {
     await this.send(queue, (address, offset) => calls.commitOffset(address, { group, queue }, offset, { timeoutMs: CALL_TIMEOUT_MS }));
   }
 
-  async storeFirst(queue: MessageQueue, offset: number): Promise<void> {
+  /**
+   * Apache can acknowledge and then lose one of several concurrent commits for a topic in which the group has no offset yet, because each
+   * creates its own table (ConsumerOffsetManager.commitOffset). One commit therefore goes ahead. If it fails, those that wait fail with it,
+   * so a silent broker costs only one timeout.
+   */
+  storeFirst(queue: MessageQueue, offset: number): Promise<void> {
     const { calls, group } = this.parts;
-    await calls.commitOffset(await this.addressOf(queue), { group, queue, ifAbsent: true }, offset, { timeoutMs: CALL_TIMEOUT_MS });
+    const commit = async () =>
+      calls.commitOffset(await this.addressOf(queue), { group, queue, ifAbsent: true }, offset, { timeoutMs: CALL_TIMEOUT_MS });
+    const key = `${queue.topic}@${queue.brokerName}`;
+    const leading = this.leadingStores.get(key);
+    if (leading !== undefined) return leading.then(commit);
+    const stored = commit().finally(() => this.leadingStores.delete(key));
+    this.leadingStores.set(key, stored);
+    return stored;
   }
 
   /** Sends every offset without waiting for answers: the next round repeats what was lost. As Java: persistAll. */
