@@ -58,7 +58,7 @@ describe('RemoteOffsets', () => {
     const answer = deferred<void>();
     const { offsets, reported } = create({ answering: answer.promise });
     const stores = [offsets.storeFirst(queue, 1), offsets.storeFirst(other, 2), offsets.storeFirst({ ...queue, topic: 'U' }, 3)];
-    await new Promise(setImmediate);
+    await new FakeClock().settle();
     expect(reported).toEqual(['sync 0 1', 'sync 0 3']);
     answer.resolve();
     await Promise.all(stores);
