@@ -80,6 +80,7 @@ export async function storesOf(clone) {
     if (signal === 'SIGKILL' && journals().length < 2)
       throw new Error('the killed store lacks a journal: capture again on an idle machine');
     assertHasLogEnds(folder);
+    assert.ok(existsSync(join(folder, 'storeId')), 'the store lacks the id that format 10 has added');
     for (const client of [instance, ...members]) await client.shutdown(0);
     await nameServer.end();
     return { format: FORMAT, hasMembers: true };

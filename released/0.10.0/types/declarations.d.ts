@@ -798,7 +798,17 @@ export declare class BrokerCalls {
     },
     limits: CallLimits,
   ): Promise<number | undefined>;
-  commitOffset(address: string, of: GroupQueue, commitOffset: number, limits: CallLimits): Promise<void>;
+  commitOffset(
+    address: string,
+    {
+      ifAbsent,
+      ...of
+    }: GroupQueue & {
+      readonly ifAbsent?: boolean;
+    },
+    commitOffset: number,
+    limits: CallLimits,
+  ): Promise<void>;
   commitOffsetOneway(address: string, of: GroupQueue, commitOffset: number): Promise<void>;
   maxOffset(address: string, queue: MessageQueue, limits: CallLimits): Promise<number>;
   searchOffset(address: string, queue: MessageQueue, timestamp: number, limits: CallLimits): Promise<number>;
@@ -3854,8 +3864,8 @@ export interface FileSystem {
 export type FindKeyMoves = (changes: readonly QueueChange[], limits: AdminCallLimits) => Promise<readonly KeyMove[]>;
 export declare class FirstQueues {
   note(topic: string, queues: readonly MessageQueue[], atMs: number): void;
-  noteEnd(queue: MessageQueue, parts: PositionParts): Promise<void>;
-  endOf(queue: MessageQueue): Position;
+  noteMissed(queue: MessageQueue): void;
+  endOf(queue: MessageQueue): number | 'end';
   forget(topic: string): void;
   appearedAfter(queue: MessageQueue): number | undefined;
 }
@@ -4312,6 +4322,11 @@ export declare const GetEarliestMsgStoretime: CheckedCommand<
     readonly timestamp: {
       kind: Kind<number>;
       optional: false;
+      short: string | undefined;
+    };
+    readonly fileReservedTime: {
+      kind: Kind<number>;
+      optional: true;
       short: string | undefined;
     };
   }
@@ -5008,6 +5023,7 @@ export interface GroupOffsets {
   remove(queue: MessageQueue): void;
   commit(queue: MessageQueue): Promise<void>;
   store(queue: MessageQueue): Promise<void>;
+  storeFirst(queue: MessageQueue, offset: number): Promise<void>;
   commitAll(): Promise<void>;
   readonly acceptsPull?: ((queue: MessageQueue, pulled: PulledLog) => boolean) | undefined;
 }
@@ -8258,15 +8274,6 @@ export interface PoppedQueue {
   readonly queueOffsets: readonly number[];
   readonly counts?: readonly number[] | undefined;
 }
-export type Position =
-  | 'end'
-  | {
-      readonly atMs: number;
-    }
-  | {
-      readonly offset: number;
-    };
-export type PositionParts = Pick<StartPositionParts, 'group' | 'calls' | 'table' | 'timeoutMs'>;
 export interface PostgresOutboxOptions {
   readonly pool: PgPool_2;
   readonly table?: string;
@@ -9940,6 +9947,7 @@ export interface RedriveResult {
   readonly redriven: number;
   readonly left: number;
   readonly unroutable: number;
+  readonly aged?: number;
   readonly ended: 'all' | 'limit' | 'aborted' | 'failed';
   readonly error?: Error;
 }
@@ -10749,6 +10757,7 @@ export type ResetPosition = 'first' | 'last' | Date;
 export interface ResetPreview extends ClusterResult<QueueReset> {
   readonly repeated: number;
   readonly skipped: number;
+  readonly expiredBefore?: number;
 }
 export type Resolved<Options> = {
   readonly [Key in keyof Options]: Exclude<Options[Key], (source: SettingSource) => unknown>;
@@ -12496,7 +12505,7 @@ export declare class Sender {
 export interface SenderParts {
   readonly settings: ProducerSettings;
   readonly table: Pick<RouteTable, 'masterAddress' | 'publishQueues'>;
-  readonly routes: Pick<RouteFinder, 'publishQueues'>;
+  readonly routes: Pick<RouteFinder, 'publishQueues'> & Partial<Pick<RouteFinder, 'refresh'>>;
   readonly calls: Pick<BrokerCalls, 'send' | 'sendOneway' | 'sendReply' | 'sendReplyOneway'>;
   readonly failover: Pick<FailoverLoop, 'suspect' | 'handsOver' | 'awaitsMaster'>;
   readonly brokerVersion: (address: string) => Promise<number | undefined>;
@@ -12747,17 +12756,6 @@ export interface StartOptions extends ConsoleOptions {
   readonly host?: string;
   readonly port?: number;
   readonly allowAnonymous?: boolean;
-}
-export interface StartPositionParts {
-  readonly group: string;
-  readonly consumeFromWhere: ConsumeFromWhere_2;
-  readonly consumeTimestamp: number;
-  readonly offsets: Pick<GroupOffsets, 'fetch' | 'read' | 'set' | 'commit' | 'wasConsumedBefore'>;
-  readonly calls: Pick<BrokerCalls, 'maxOffset' | 'searchOffset' | 'pull'>;
-  readonly table: Pick<RouteTable, 'readAddress'>;
-  readonly timeoutMs: number;
-  readonly firstQueues: Pick<FirstQueues, 'appearedAfter' | 'endOf'>;
-  readonly isWanted: () => boolean;
 }
 export type StartupMode = 'fail' | 'retry' | 'background';
 export type StopSignal = 'SIGTERM' | 'SIGINT';
@@ -14357,6 +14355,11 @@ export declare const UpdateConsumerOffset: CheckedCommand<
       optional: false;
       short: string | undefined;
     };
+    readonly ifAbsent: {
+      kind: Kind<boolean>;
+      optional: true;
+      short: string | undefined;
+    };
   },
   {}
 >;
@@ -14467,7 +14470,7 @@ export declare const ViewMessageById: CheckedCommand<
 export declare class VirtualClock implements Clock_2 {
   now(): number;
   monotonic(): number;
-  after(delayMs: number, callback: () => void): Timer_2;
+  after(delayMs: number, callback: () => void, kind?: 'timeout'): Timer_2;
   nextTurn(callback: () => void): void;
   end(): void;
   advance(ms: number, settled?: () => Promise<void>): Promise<void>;
@@ -17895,6 +17898,13 @@ export declare const popRetryTopics: (group: string, topic: string) => string[];
 export declare const predefinedGroups: ReadonlySet<string>;
 export declare const printPermissionQuestions: (questions: readonly PermissionQuestion[]) => string;
 export declare function printProperties(properties: ReadonlyMap<string, string>): string;
+export declare function prisma8Adapter<Tx>(
+  db: {
+    transaction(work: (transaction: Tx) => Promise<unknown>): Promise<unknown>;
+    runtime(): unknown;
+  },
+  pool: PgPool<PgClient>,
+): DatabaseAdapter<Tx>;
 export declare function prismaAdapter<
   Tx extends {
     $queryRawUnsafe(text: string, ...values: unknown[]): PromiseLike<unknown>;

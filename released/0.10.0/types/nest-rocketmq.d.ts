@@ -206,6 +206,7 @@ export {
   patternTopic,
   payloadOf,
   pgAdapter,
+  prisma8Adapter,
   prismaAdapter,
   rawCodec,
   registryToken,
