@@ -9,9 +9,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { choosePorts, contestants, requireBuilds } from './contestants.mjs';
-import { createTopic } from './nest-topic.mjs';
-import { hardware, table, whole } from './report.mjs';
+import { choosePorts, contestants, requireBuilds } from './kit/contestants.mjs';
+import { createTopic } from './kit/nest-topic.mjs';
+import { hardware, table, whole } from './kit/report.mjs';
 import { save } from './results.mjs';
 
 const [COUNT, QUEUES, BYTES, HANDLER_MS] = [128, 64, 3_900_000, 300];

@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
-import { choosePorts, requireBuilds, startServer, usual, writeConf } from './contestants.mjs';
-import { preparedSends } from './light-load.mjs';
-import { cpuSeconds, printed, residentMib, withChildren } from './processes.mjs';
-import { fixed, hardware, median, ranged, table, whole } from './report.mjs';
+import { choosePorts, requireBuilds, startServer, usual, writeConf } from './kit/contestants.mjs';
+import { preparedSends } from './kit/light-load.mjs';
+import { cpuSeconds, printed, residentMib, withChildren } from './kit/processes.mjs';
+import { fixed, hardware, median, ranged, table, whole } from './kit/report.mjs';
 import { save } from './results.mjs';
 
 const LOAD = { topic: 'bench', size: 256, window: 256 };

@@ -2,7 +2,7 @@
 // Usage: node bench/client-load.mjs <name server> [further options of the client as JSON]
 import { createInterface } from 'node:readline';
 import { ClientInstance } from 'rocketmq-core/client';
-import { labelled } from './labels.mjs';
+import { labelled } from './kit/labels.mjs';
 
 const [namesrvAddr, options = '{}'] = process.argv.slice(2);
 

@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { DataSource } from 'typeorm';
-import { startDatabase } from '../tools/start-database.mjs';
-import { application } from './database-parts.mjs';
-import { createTopic } from './nest-topic.mjs';
-import { hardware, ranged, table } from './report.mjs';
+import { startDatabase } from '../tools/peers/start-database.mjs';
+import { application } from './kit/database-parts.mjs';
+import { createTopic } from './kit/nest-topic.mjs';
+import { hardware, ranged, table } from './kit/report.mjs';
 import { save } from './results.mjs';
 
 const { values } = parseArgs({ options: { rounds: { type: 'string', default: '3' }, save: { type: 'string' } } });

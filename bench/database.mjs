@@ -10,11 +10,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import pg from 'pg';
-import { startDatabase } from '../tools/start-database.mjs';
-import { choosePorts, contestants, requireBuilds } from './contestants.mjs';
-import { application, sideBySide } from './database-parts.mjs';
-import { createTopic } from './nest-topic.mjs';
-import { hardware, median, ranged, table, whole } from './report.mjs';
+import { startDatabase } from '../tools/peers/start-database.mjs';
+import { choosePorts, contestants, requireBuilds } from './kit/contestants.mjs';
+import { application, sideBySide } from './kit/database-parts.mjs';
+import { createTopic } from './kit/nest-topic.mjs';
+import { hardware, median, ranged, table, whole } from './kit/report.mjs';
 import { save } from './results.mjs';
 
 const text = (value) => ({ type: 'string', default: value });

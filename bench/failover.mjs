@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { apacheProcess, classPath, properties, root } from './contestants.mjs';
-import { freePorts, launch } from './processes.mjs';
-import { hardware, median, table } from './report.mjs';
+import { apacheProcess, classPath, properties, root } from './kit/contestants.mjs';
+import { freePorts, launch } from './kit/processes.mjs';
+import { hardware, median, table } from './kit/report.mjs';
 import { save } from './results.mjs';
-import { labelled } from './labels.mjs';
+import { labelled } from './kit/labels.mjs';
 
 const { values: flags } = parseArgs({
   options: {

@@ -8,11 +8,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { startDatabase } from '../tools/start-database.mjs';
-import { application, sideBySide } from './database-parts.mjs';
-import { createTopic } from './nest-topic.mjs';
-import { cpuSeconds } from './processes.mjs';
-import { hardware, ranged, table } from './report.mjs';
+import { startDatabase } from '../tools/peers/start-database.mjs';
+import { application, sideBySide } from './kit/database-parts.mjs';
+import { createTopic } from './kit/nest-topic.mjs';
+import { cpuSeconds } from './kit/processes.mjs';
+import { hardware, ranged, table } from './kit/report.mjs';
 import { save } from './results.mjs';
 
 const { values } = parseArgs({

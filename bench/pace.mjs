@@ -8,10 +8,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { choosePorts, contestants, requireBuilds } from './contestants.mjs';
-import { createTopic } from './nest-topic.mjs';
-import { cpuSeconds } from './processes.mjs';
-import { hardware, median, ranged, table, whole } from './report.mjs';
+import { choosePorts, contestants, requireBuilds } from './kit/contestants.mjs';
+import { createTopic } from './kit/nest-topic.mjs';
+import { cpuSeconds } from './kit/processes.mjs';
+import { hardware, median, ranged, table, whole } from './kit/report.mjs';
 import { save } from './results.mjs';
 
 const [TOPIC, QUEUES, KEYS] = ['pace', 4, 1000];

@@ -8,15 +8,15 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
-import { choosePorts, contestants, requireBuilds, titles } from './contestants.mjs';
-import { NO_SLOWER, p99Of, perItem, rate, serverTable } from './figures.mjs';
-import { labelled } from './labels.mjs';
-import { startLoad, startOurLoad } from './load.mjs';
-import { announce, inRotation, methodFlags, methodOf, methodText, serverOptions, warmUpAll } from './method.mjs';
-import { cpuSecondsWithoutCompilers } from './processes.mjs';
+import { choosePorts, contestants, requireBuilds, titles } from './kit/contestants.mjs';
+import { NO_SLOWER, p99Of, perItem, rate, serverTable } from './kit/figures.mjs';
+import { labelled } from './kit/labels.mjs';
+import { startLoad, startOurLoad } from './kit/load.mjs';
+import { announce, inRotation, methodFlags, methodOf, methodText, serverOptions, warmUpAll } from './kit/method.mjs';
+import { cpuSecondsWithoutCompilers } from './kit/processes.mjs';
 import { denseLog, mixedLog } from './reads/logs.mjs';
 import { filtering, settings as sqlSettings } from './reads/sql-filter.mjs';
-import { machine, whole } from './report.mjs';
+import { machine, whole } from './kit/report.mjs';
 import { save } from './results.mjs';
 
 const { values: flags } = parseArgs({

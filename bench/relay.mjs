@@ -9,12 +9,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import pg from 'pg';
-import { startDatabase } from '../tools/start-database.mjs';
-import { choosePorts, contestants, requireBuilds, startServer, usual, writeConf } from './contestants.mjs';
-import { application } from './database-parts.mjs';
-import { createTopic } from './nest-topic.mjs';
-import { cpuSeconds, withChildren } from './processes.mjs';
-import { hardware, ranged, table, whole } from './report.mjs';
+import { startDatabase } from '../tools/peers/start-database.mjs';
+import { choosePorts, contestants, requireBuilds, startServer, usual, writeConf } from './kit/contestants.mjs';
+import { application } from './kit/database-parts.mjs';
+import { createTopic } from './kit/nest-topic.mjs';
+import { cpuSeconds, withChildren } from './kit/processes.mjs';
+import { hardware, ranged, table, whole } from './kit/report.mjs';
 import { save } from './results.mjs';
 
 // Sweeps can be a minute apart, and each round must contain one.

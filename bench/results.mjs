@@ -2,7 +2,7 @@
 // Usage: node bench/results.mjs      makes summary and chart again, for example after a merge
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatted } from '../tools/formatted.mjs';
+import { formatted } from '../tools/checks/formatted.mjs';
 import { chartOf } from './results/chart.mjs';
 import { summaryOf, summaryTable } from './results/summary.mjs';
 import { withoutWorkingNotes } from './results/tables.mjs';

@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { root } from './contestants.mjs';
-import { freePorts, launch } from './processes.mjs';
-import { hardware, median, table } from './report.mjs';
+import { root } from './kit/contestants.mjs';
+import { freePorts, launch } from './kit/processes.mjs';
+import { hardware, median, table } from './kit/report.mjs';
 import { save } from './results.mjs';
-import { labelled } from './labels.mjs';
+import { labelled } from './kit/labels.mjs';
 
 const { values: flags } = parseArgs({
   options: {

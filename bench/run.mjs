@@ -7,13 +7,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { argsOf, choosePorts, contestants, requireBuilds, usual } from './contestants.mjs';
-import { buildLastRelease } from './last-release.mjs';
-import { startLoad, startOurLoad } from './load.mjs';
-import { announce, inRotation, methodFlags, methodOf, serverOptions, V8_FLAGS, warmUpAll } from './method.mjs';
-import { cpuSeconds, cpuSecondsWithoutCompilers, residentMib, watchMemory } from './processes.mjs';
+import { argsOf, choosePorts, contestants, requireBuilds, usual } from './kit/contestants.mjs';
+import { buildLastRelease } from './kit/last-release.mjs';
+import { startLoad, startOurLoad } from './kit/load.mjs';
+import { announce, inRotation, methodFlags, methodOf, serverOptions, V8_FLAGS, warmUpAll } from './kit/method.mjs';
+import { cpuSeconds, cpuSecondsWithoutCompilers, residentMib, watchMemory } from './kit/processes.mjs';
 import { save } from './results.mjs';
-import { report } from './run-report.mjs';
+import { report } from './kit/run-report.mjs';
 import { workloadReport, workloads, workloadSettings } from './workloads.mjs';
 
 const { values: flags } = parseArgs({

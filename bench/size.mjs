@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import * as protocol from 'rocketmq-core/protocol';
-import { argsOf, choosePorts, requireBuilds, root, usual, writeConf } from './contestants.mjs';
+import { argsOf, choosePorts, requireBuilds, root, usual, writeConf } from './kit/contestants.mjs';
 import { inParallel } from './growth/clients.mjs';
 import { Wire } from './growth/wire.mjs';
-import { cpuSeconds, launch, printed, residentMib } from './processes.mjs';
-import { hardware, inRounds, table, whole } from './report.mjs';
+import { cpuSeconds, launch, printed, residentMib } from './kit/processes.mjs';
+import { hardware, inRounds, table, whole } from './kit/report.mjs';
 
 const text = { type: 'string' };
 const { values: flags } = parseArgs({

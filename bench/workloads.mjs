@@ -1,9 +1,9 @@
 // The rows of `run.mjs --workloads`. They are the paths of a broker that plain sends and backlogs do not reach.
 import assert from 'node:assert/strict';
-import { titles } from './contestants.mjs';
-import { medianOf, NO_SLOWER, perItem, rate, serverTable } from './figures.mjs';
-import { methodText } from './method.mjs';
-import { machine } from './report.mjs';
+import { titles } from './kit/contestants.mjs';
+import { medianOf, NO_SLOWER, perItem, rate, serverTable } from './kit/figures.mjs';
+import { methodText } from './kit/method.mjs';
+import { machine } from './kit/report.mjs';
 
 /** With these levels, a broker reaches within seconds the state of an outage that has lasted for hours. */
 export const workloadSettings = { messageDelayLevel: ['1s', ...Array(17).fill('10s')].join(' ') };

@@ -1,6 +1,6 @@
 // The load of both applications of every contestant, independent of Nest and of the transport.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { labelsOf } from '../labels.mjs';
+import { labelsOf } from '../kit/labels.mjs';
 
 const OUTSTANDING_MAX = 256;
 /** Ends a turn early. NATS does not slow a producer down, and disconnects a consumer that is 64 MiB behind. */

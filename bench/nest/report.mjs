@@ -1,6 +1,6 @@
 // Prints the contestants as a table, and the ratios between them.
-import { figureCell, highest, medianOf, NO_SLOWER, perItem, rate, ratioCell, sumCell, sumOf } from '../figures.mjs';
-import { machine, table } from '../report.mjs';
+import { figureCell, highest, medianOf, NO_SLOWER, perItem, rate, ratioCell, sumCell, sumOf } from '../kit/figures.mjs';
+import { machine, table } from '../kit/report.mjs';
 
 const ROLES = ['producer', 'consumer', 'server'];
 const CONSUMER_MIB_GOAL = { most: 135 };

@@ -5,9 +5,9 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { argsOf } from '../contestants.mjs';
-import { inRotation, methodFlags, methodOf, methodText, V8_FLAGS, warmUpAll } from '../method.mjs';
-import { cpuSeconds, watchMemory } from '../processes.mjs';
+import { argsOf } from '../kit/contestants.mjs';
+import { inRotation, methodFlags, methodOf, methodText, V8_FLAGS, warmUpAll } from '../kit/method.mjs';
+import { cpuSeconds, watchMemory } from '../kit/processes.mjs';
 import { save } from '../results.mjs';
 import { install, startApplication } from './children.mjs';
 import { report } from './report.mjs';

@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
-import { argsOf, choosePorts, properties, root, writeConf } from '../contestants.mjs';
-import { V8_FLAGS } from '../method.mjs';
-import { freePorts, KEEP_COMPILER_THREADS, launch } from '../processes.mjs';
+import { argsOf, choosePorts, properties, root, writeConf } from '../kit/contestants.mjs';
+import { V8_FLAGS } from '../kit/method.mjs';
+import { freePorts, KEEP_COMPILER_THREADS, launch } from '../kit/processes.mjs';
 
 const START_MS = 60_000;
 const HERE = dirname(import.meta.filename);

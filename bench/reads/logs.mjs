@@ -1,6 +1,6 @@
 // The two commit logs from which backlogs are read. Each repeats a pattern of messages of 1 KiB.
 import { createHash } from 'node:crypto';
-import { PREPARED_FRAMES, preparedSends } from '../light-load.mjs';
+import { PREPARED_FRAMES, preparedSends } from '../kit/light-load.mjs';
 
 function mixedMessage(n) {
   const share = n / PREPARED_FRAMES;

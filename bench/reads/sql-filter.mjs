@@ -1,5 +1,5 @@
 // Messages per second that a broker filters for a consumer whose SQL92 expression selects one in a hundred.
-import { labelled } from '../labels.mjs';
+import { labelled } from '../kit/labels.mjs';
 
 export const settings = { enablePropertyFilter: 'true' };
 

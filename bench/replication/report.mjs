@@ -1,6 +1,6 @@
 // The modes as tables: each beside the single broker of the same contestant, and ours beside Apache's same mode.
-import { contestants } from '../contestants.mjs';
-import { machine, median, ranged, table, whole } from '../report.mjs';
+import { contestants } from '../kit/contestants.mjs';
+import { machine, median, ranged, table, whole } from '../kit/report.mjs';
 
 const rateRatioMin = 1.2;
 const fixed = (value) => value.toFixed(2);

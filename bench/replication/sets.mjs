@@ -1,6 +1,6 @@
 // The replica sets that the bench compares. Both contestants get the same files, with every setting whose defaults differ.
 import { join } from 'node:path';
-import { startServer, writeConf } from '../contestants.mjs';
+import { startServer, writeConf } from '../kit/contestants.mjs';
 
 const slave = { brokerRole: 'SLAVE', brokerId: 1 };
 const elected = { enableControllerMode: true, allAckInSyncStateSet: true, minInSyncReplicas: 2 };

@@ -1,5 +1,5 @@
 // The figures at the top of results.md. They are read from the saved sections, so they cannot disagree with them.
-import { table } from '../report.mjs';
+import { table } from '../kit/report.mjs';
 import { figureIn, numberOf } from './tables.mjs';
 
 const APACHE = 'Apache 5.5.1';

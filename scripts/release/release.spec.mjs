@@ -1,4 +1,4 @@
-// The refusals. scripts/checks/packages.mjs makes a whole release and installs its files.
+// The refusals. tools/installs/packages.mjs makes a whole release and installs its files.
 import { expect, it } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 const here = dirname(fileURLToPath(import.meta.url));
 const cache = join(here, '../../.cache/apache');
 
-const { apache } = JSON.parse(readFileSync(join(here, '../versions.json'), 'utf8'));
+const { apache } = JSON.parse(readFileSync(join(here, '../versions/versions.json'), 'utf8'));
 const artifacts = [
   // Maven Central has broker and name server only up to 4.9.7.
   ...apache.servers.flatMap(({ broker, client }) => [`namesrv-${broker}`, `broker-${broker}`, `client-${client}`, `tools-${client}`]),

@@ -3,7 +3,7 @@
 import { BSON, MongoClient } from 'mongodb';
 import { createPool } from 'mysql2/promise';
 import pg from 'pg';
-import { startDatabase } from '../start-database.mjs';
+import { startDatabase } from '../peers/start-database.mjs';
 import { identitiesOf, PLAN, sendCauses, startListeners } from './derived-ids.mjs';
 import { coreOf, load, loadEntry } from './programs.mjs';
 

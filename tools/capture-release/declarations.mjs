@@ -3,8 +3,8 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-import { compareEntries } from '../../scripts/checks/compare-types.mjs';
-import { publicEntries } from '../../scripts/checks/public-names.mjs';
+import { compareEntries } from '../checks/compare-types.mjs';
+import { publicEntries } from '../checks/public-names.mjs';
 
 const COMPILER_OPTIONS = {
   module: ts.ModuleKind.NodeNext,

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { Comment, CommentTag, ReferenceReflection, ReflectionKind, makeRecursiveVisitor } from 'typedoc';
-import { publicEntries } from '../../scripts/checks/public-names.mjs';
-import { writeApiPages } from '../api-pages.mjs';
+import { publicEntries } from '../checks/public-names.mjs';
+import { writeApiPages } from './api-pages.mjs';
 import { entryPointsOf, pageOf } from './pages.mjs';
 
 /** The entry points of other packages that applications use, with the names under which the manual imports them. */

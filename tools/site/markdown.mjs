@@ -1,5 +1,5 @@
 // Makes VitePress read Markdown as GitHub does. It would otherwise compile `{{ }}` and `<T>` as a template of Vue.
-import { anchorOf } from '../../scripts/checks/translations.mjs';
+import { anchorOf } from '../checks/translations.mjs';
 
 /** The tags that a page may use. Any other, such as the `<T>` of a type, is text. Staged pages also use `script` and `EnglishPage`. */
 const TAG = /^\s*<(?:!--|\/?(?:a|br|details|summary|kbd|sub|sup|img|script|EnglishPage)[\s/>])/;

@@ -1,7 +1,7 @@
 // Decides which files of the repository are pages of the site, where the site has them, and where their links lead there.
 import { existsSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { anchorOf, isTranslation, originalOf } from '../../scripts/checks/translations.mjs';
+import { anchorOf, isTranslation, originalOf } from '../checks/translations.mjs';
 import { linksOf, replaceLinks } from './links.mjs';
 import { fileAddress } from './repository.mjs';
 

@@ -1,7 +1,7 @@
 // Writes the folder from which VitePress builds the site: the pages under their routes, their images, and `site.json` for its configuration.
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import { anchorsOf, LANGUAGE_LINE } from '../../scripts/checks/translations.mjs';
+import { anchorsOf, LANGUAGE_LINE } from '../checks/translations.mjs';
 import { labels } from './labels.mjs';
 import { linksOf } from './links.mjs';
 import { llmsText } from './llms.mjs';

@@ -1,11 +1,11 @@
-/** @jest-environment <rootDir>/scripts/jest/environment.mjs */
+/** @jest-environment <rootDir>/tools/jest/environment.mjs */
 // Holds the tables of docs/reference/settings.md equal to those of both programs. Set UPDATE_DOCS=1 to write the page.
 // A comment in the page names the rows of each table: `<!-- settings of the broker: first to last, another -->`.
 import { jest } from '@jest/globals';
 import { readFileSync, writeFileSync } from 'node:fs';
 import * as os from 'node:os';
 import { join } from 'node:path';
-import { formatted } from '../../../tools/formatted.mjs';
+import { formatted } from '../../../tools/checks/formatted.mjs';
 import type { SettingTable } from 'rocketmq-core/service';
 
 // Some defaults follow the machine. The page has those of a large one.

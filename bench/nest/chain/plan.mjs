@@ -1,8 +1,8 @@
 // The contestants, and the parts in which they meet.
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
-import { root } from '../../contestants.mjs';
-import { medianOf, perItem, rate } from '../../figures.mjs';
+import { root } from '../../kit/contestants.mjs';
+import { medianOf, perItem, rate } from '../../kit/figures.mjs';
 import { REQUESTS, WORKERS } from './workload.mjs';
 
 export const SINGLE_PEERS = ['graphile-worker'];

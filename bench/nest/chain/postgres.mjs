@@ -4,8 +4,8 @@ import { chownSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
-import { cpuSeconds, freePorts, launch, printed, withChildren } from '../../processes.mjs';
-import { inRounds } from '../../report.mjs';
+import { cpuSeconds, freePorts, launch, printed, withChildren } from '../../kit/processes.mjs';
+import { inRounds } from '../../kit/report.mjs';
 import { startApplication } from '../children.mjs';
 
 const VERSIONS = '/usr/lib/postgresql';

@@ -1,5 +1,5 @@
-import { figureCell, medianOf, NO_SLOWER, perItem, rate, ratioCell, sumCell } from '../../figures.mjs';
-import { fixed, hardware, table } from '../../report.mjs';
+import { figureCell, medianOf, NO_SLOWER, perItem, rate, ratioCell, sumCell } from '../../kit/figures.mjs';
+import { fixed, hardware, table } from '../../kit/report.mjs';
 import { BATCH_PEERS, SINGLE_PEERS } from './plan.mjs';
 
 const CPU_TIMES = ['applicationUs', 'databaseUs', 'brokerUs'].map(perItem);

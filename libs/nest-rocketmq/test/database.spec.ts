@@ -1,4 +1,4 @@
-/** @jest-environment <rootDir>/scripts/jest/environment.mjs */
+/** @jest-environment <rootDir>/tools/jest/environment.mjs */
 // Runs each database feature once on an embedded PostgreSQL. `test/services` has the full contract, for every library and server.
 import 'reflect-metadata';
 import { PGlite } from '@electric-sql/pglite';

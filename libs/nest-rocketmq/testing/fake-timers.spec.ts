@@ -1,4 +1,4 @@
-/** @jest-environment <rootDir>/scripts/jest/environment.mjs */
+/** @jest-environment <rootDir>/tools/jest/environment.mjs */
 import 'reflect-metadata';
 import { jest } from '@jest/globals';
 import { Test } from '@nestjs/testing';

@@ -1,4 +1,4 @@
-/** @jest-environment <rootDir>/scripts/jest/environment.mjs */
+/** @jest-environment <rootDir>/tools/jest/environment.mjs */
 import { jest } from '@jest/globals';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatted } from '../../../tools/formatted.mjs';
+import { formatted } from '../../../tools/checks/formatted.mjs';
 import type { RequestParts } from '../src/broker/requests/serve.js';
 import { brokerRoutes } from '../src/broker/requests/table.js';
 import type { NamesrvParts } from '../src/namesrv/requests/serve.js';

@@ -1,7 +1,7 @@
 // Holds the tables of docs/operations/metrics.md equal to the metrics of broker and controller. Set UPDATE_DOCS=1 to write the page.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatted } from '../../../tools/formatted.mjs';
+import { formatted } from '../../../tools/checks/formatted.mjs';
 import { brokerMetrics, type Metric, type MetricsSource } from '../src/broker/stats/metrics.js';
 import { controllerMetrics } from '../src/controller/index.js';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { ifLong, itInLongSet } from '../../../libs/rocketmq-core/test/kit/sizes.js';
-import { launchBrowser } from '../../browser.mjs';
+import { launchBrowser } from '../../peers/browser.mjs';
 
 const PUBLISHED = 'https://team.example/rocketmq/';
 const REPOSITORY = { GITHUB_SERVER_URL: 'https://github.example', GITHUB_REPOSITORY: 'team/rocketmq' };

@@ -21,7 +21,7 @@ import { ClientInstance } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/testing';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { ifLong, itInLongSet } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
-import { launchBrowser } from '../../../../tools/browser.mjs';
+import { launchBrowser } from '../../../../tools/peers/browser.mjs';
 import { LoopbackGuard, RocketMQConsoleModule, type RocketMQConsoleOptions } from '../../src/nest/index.js';
 import { jsonRows, runLine } from '../cli/terminal.js';
 import { ApiClient } from '../server/api-client.js';

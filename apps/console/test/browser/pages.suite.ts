@@ -1,7 +1,7 @@
 import type { Browser } from 'playwright-core';
 import type { Cluster, ClusterKind } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
 import { isLong } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
-import { launchBrowser } from '../../../../tools/browser.mjs';
+import { launchBrowser } from '../../../../tools/peers/browser.mjs';
 import { type RunningConsole, startConsole } from '../../src/index.js';
 import { apacheConf, conf, credentials } from './broker-settings.js';
 import { numbered, Traffic } from './traffic.js';

@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 import type { Browser } from 'playwright-core';
 import { ifLong } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
-import { launchBrowser } from '../../../../tools/browser.mjs';
+import { launchBrowser } from '../../../../tools/peers/browser.mjs';
 import { ConsoleFixture } from '../server/console-fixture.js';
 import { causedBy, sendMany, sendOne } from '../server/story.suite.js';
 import { Traffic } from './traffic.js';

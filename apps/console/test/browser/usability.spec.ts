@@ -10,7 +10,7 @@ import { Broker, type ReplicaConfig } from 'rocketmq-core/broker';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { freeListenPort } from 'rocketmq-core/testing';
 import { type Cluster, ourConf, servers } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
-import { launchBrowser } from '../../../../tools/browser.mjs';
+import { launchBrowser } from '../../../../tools/peers/browser.mjs';
 import { createConsole, startConsole } from '../../src/index.js';
 import { numbered, Traffic } from './traffic.js';
 import { expectSoon, Viewer, webRoot } from './viewer.js';

@@ -4,7 +4,7 @@ import axe from 'axe-core';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
-import { launchBrowser } from '../../../../tools/browser.mjs';
+import { launchBrowser } from '../../../../tools/peers/browser.mjs';
 import { startShop, type Shop } from '../shop.js';
 import { refundAndKill } from './killed-refund.js';
 

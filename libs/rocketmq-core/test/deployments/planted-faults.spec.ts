@@ -1,4 +1,4 @@
-/** @jest-environment <rootDir>/scripts/jest/shared-environment.mjs */
+/** @jest-environment <rootDir>/tools/jest/shared-environment.mjs */
 import { PopSources } from '../../src/broker/pop/pop-sources.js';
 import { BrokerPeers } from '../../src/client/consumer/members/broker-peers.js';
 import { GroupPeers } from '../../src/client/consumer/members/group-peers.js';

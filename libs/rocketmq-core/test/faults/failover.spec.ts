@@ -5,7 +5,7 @@ import { MixedLoad } from '../failover/mixed-load.js';
 import { testFolder } from '../kit/test-folder.js';
 import { SEARCH_TIMEOUT_MS, sizes } from '../kit/sizes.js';
 
-/** `scripts/checks/failover-times.mjs` judges these times. */
+/** `tools/checks/failover-times.mjs` judges these times. */
 const timesFile = join(import.meta.dirname, '../../../../.cache/failover-times.json');
 const steps = repeated(sizes.failoverRounds, [
   [kill, 'master'],

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 /** Installs a server that Debian lacks. With the lock, a second worker waits for the first. @returns the folder of its programs */
 export async function installedServer(name: 'postgres' | 'mysql' | 'mongodb', version: string | undefined): Promise<string> {
   await mkdir('.cache', { recursive: true });
-  const install = [process.execPath, 'tools/install-server.mjs', name, ...(version === undefined ? [] : [version])];
+  const install = [process.execPath, 'tools/versions/install-server.mjs', name, ...(version === undefined ? [] : [version])];
   return (await promisify(execFile)('flock', [`.cache/${name}.lock`, ...install])).stdout.trim();
 }
 

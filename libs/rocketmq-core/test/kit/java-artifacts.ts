@@ -29,6 +29,6 @@ export function compiledClasses(program: string, kind: ApacheArtifact, version: 
 }
 
 /** The manual's table of tested versions comes from the same file. */
-export const { apache: apacheVersions } = JSON.parse(readFileSync(join(root, 'tools/versions.json'), 'utf8')) as {
+export const { apache: apacheVersions } = JSON.parse(readFileSync(join(root, 'tools/versions/versions.json'), 'utf8')) as {
   apache: { servers: { broker: string; client: string }[]; oldClients: string[]; spring: string };
 };

@@ -4,7 +4,7 @@ import { apacheClassPath } from '../../../rocketmq-core/test/kit/java-artifacts.
 import { Program, quickJvm } from '../kit/programs.js';
 import { RawClient } from '../kit/raw-client.js';
 
-/** Filled by tools/published-clients.mjs. */
+/** Filled by tools/peers/published-clients.mjs. */
 const installed = join(import.meta.dirname, '../../../../.cache/clients');
 export const python = (script: string) => [join(installed, 'python/bin/python'), join(import.meta.dirname, 'python/loopback.py'), script];
 

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildGo } from '../../../../tools/published-clients.mjs';
+import { buildGo } from '../../../../tools/peers/published-clients.mjs';
 import { temporaryFolder } from '../../../rocketmq-core/testing/temporary-folder.js';
 import { Program, startDev } from '../kit/programs.js';
 import { python, warmUp } from './driver.js';

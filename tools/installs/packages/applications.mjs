@@ -1,0 +1,95 @@
+// Existing applications: CommonJS services with a pinned Nest and their own TypeScript and ts-jest, which are installed before our packages arrive.
+import assert from 'node:assert/strict';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { filesUnder, manifest } from '../../../scripts/build/tree.mjs';
+import { withFullImports } from '../../../scripts/release/full-package.mjs';
+import { firstStep, install, installsFullPackage, pnpmSettings, ways } from './installs.mjs';
+import { emptyProject, run, withoutSlowStart } from './projects.mjs';
+
+/** What `nest new` gave at the time of each major version. */
+const templates = {
+  10: { 'reflect-metadata': '0.1.13', typescript: '~5.3', jest: '^29' },
+  11: { 'reflect-metadata': '^0.2', typescript: '~5.7', jest: '^29' },
+  12: { 'reflect-metadata': '^0.2', typescript: '~5.9', jest: '^30' },
+};
+
+function dependenciesOf({ nest, platform, terminus, isMonorepo }) {
+  const major = Number.parseInt(nest);
+  return {
+    ...Object.fromEntries(['common', 'core', 'testing', `platform-${platform}`].map((name) => [`@nestjs/${name}`, nest])),
+    ...(terminus && { '@nestjs/terminus': terminus }),
+    ...(isMonorepo && { '@nestjs/cli': `^${major}`, 'ts-loader': '^9' }),
+    ...templates[major],
+    '@types/jest': templates[major].jest,
+    '@types/node': '^20',
+    'ts-jest': '^29',
+    rxjs: '^7.8',
+  };
+}
+
+function writeSources(path, { platform, isMonorepo, way }) {
+  const write = (name, value) => writeFileSync(join(path, name), JSON.stringify(value));
+  const sourceRoot = isMonorepo ? 'apps/shop/src' : 'src';
+  cpSync('tools/installs/packages/shop', join(path, sourceRoot), { recursive: true });
+  if (installsFullPackage(way))
+    for (const file of filesUnder(join(path, sourceRoot))) writeFileSync(file, withFullImports(readFileSync(file, 'utf8')));
+  const adapter = { express: 'ExpressAdapter', fastify: 'FastifyAdapter' }[platform];
+  writeFileSync(join(path, sourceRoot, 'adapter.ts'), `export { ${adapter} as Adapter } from '@nestjs/platform-${platform}';\n`);
+  const decorators = { experimentalDecorators: true, emitDecoratorMetadata: true };
+  const compilerOptions = { ...decorators, module: 'commonjs', target: 'es2021', strict: true, skipLibCheck: true, outDir: 'dist' };
+  write('tsconfig.json', { compilerOptions, include: [sourceRoot] });
+  // Where `tsc` has just checked the types of these files, ts-jest need not repeat that.
+  const tsJest = ['ts-jest', isMonorepo ? {} : { tsconfig: { isolatedModules: true } }];
+  write('jest.config.json', { roots: [sourceRoot], transform: { '\\.ts$': tsJest }, testTimeout: 180_000 });
+  const shop = { type: 'application', root: 'apps/shop', sourceRoot };
+  if (isMonorepo) write('nest-cli.json', { monorepo: true, compilerOptions: { webpack: true }, projects: { shop } });
+}
+
+async function buildAndRun({ nest, isMonorepo, hasMismatch }, shell) {
+  await shell(isMonorepo ? 'node_modules/.bin/nest build shop' : 'node_modules/.bin/tsc');
+  // Nest 12 consists of ES modules. With an older one, nothing may depend on `require` loading those.
+  const flag = nest.startsWith('12.') ? '--experimental-vm-modules' : '--no-experimental-require-module';
+  const start = `node ${flag} dist/${isMonorepo ? 'apps/shop/' : ''}main.js`;
+  if (hasMismatch) {
+    const output = await shell(`${start} data-before --providers-only 2>&1`);
+    assert.match(output, /is not compatible with .* Run: [^]*^shipped$/m);
+    await shell(/Run: (.*) \(or /.exec(output)[1]);
+  }
+  const output = await shell(`${start} data 2>&1`);
+  assert.match(output, /the warehouse is closed[^]*^shipped$/m);
+  assert.equal(
+    withoutSlowStart(output).match(/WARN|ERROR|is not compatible with/g).length,
+    1,
+    `the log has more than the failed delivery:\n${output}`,
+  );
+  await shell(`node ${flag} node_modules/jest/bin/jest.js --runInBand`);
+}
+
+/**
+ * Installs as the manual says, then sends, receives, uses the console, and runs a test with the testing module.
+ * @param application a row of combinations.mjs @returns its folder, and a line for the log
+ */
+export async function runApplication(folder, application, { env, release }) {
+  const { nest, node = process.versions.node, manager = 'npm', way, platform, isMonorepo } = application;
+  mkdirSync(folder);
+  const dependencies = dependenciesOf(application);
+  const path = emptyProject(join(folder, 'application'), { dependencies, type: 'commonjs' });
+  const shell = (command) => run('sh', ['-c', command], { cwd: path, env });
+  const versions = () => Object.keys(dependencies).map((name) => `${name}@${manifest(join(path, 'node_modules', name)).version}`);
+  // The added line is for Jest.
+  if (manager === 'pnpm@12') writeFileSync(join(path, 'pnpm-workspace.yaml'), `${pnpmSettings}  '@parcel/watcher': false\n`);
+  const [command] = ways[way].split(' ');
+  await shell(`${command} install`);
+  const before = versions();
+  cpSync(release, path, { recursive: true });
+  if (!application.skipsFirstStep) await shell(firstStep(command, nest));
+  await install(path, ways[way], env);
+  writeSources(path, application);
+  await buildAndRun(application, shell);
+  assert.deepEqual(versions(), before, 'the install has changed packages of the application');
+  return {
+    path,
+    line: `an existing application works: Nest ${nest}, ${platform}, ${isMonorepo ? 'webpack' : 'tsc'}, Node ${node}, ${manager}, ${way}`,
+  };
+}
