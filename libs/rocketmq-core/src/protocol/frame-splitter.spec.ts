@@ -57,6 +57,26 @@ describe('FrameSplitter', () => {
     );
   });
 
+  it('reserves at most 4 KiB ahead while memory is scarce, and joins the pieces when that changes within a frame', () => {
+    const steps = fc.array(fc.tuple(fc.oneof(fc.nat(9), fc.nat(5000), fc.nat(70_000)), fc.boolean()), { maxLength: 30 });
+    fc.assert(
+      fc.property(fc.nat(300_000), steps, (size, chunks) => {
+        const [bytes, splitter] = [frameOf(size), new FrameSplitter()];
+        const sizes = chunks.map(([chunkSize]) => chunkSize);
+        const delivered = cut(bytes, sizes).flatMap((chunk, at) => {
+          const before = splitter.reservedSize;
+          splitter.hasMemoryToSpare = chunks[at]?.[1] ?? false;
+          const frames = split([chunk], splitter);
+          const allowed = splitter.hasMemoryToSpare ? bytes.length : Math.max(before, splitter.bufferedSize + 4096);
+          expect(splitter.reservedSize).toBeLessThanOrEqual(allowed);
+          return frames;
+        });
+        expect(delivered.map((frame) => frame.equals(bytes))).toEqual([true]);
+        expect(splitter.reservedSize).toBe(0);
+      }),
+    );
+  });
+
   it('delivers a frame as soon as its last byte is there', () => {
     const bytes = frameOf(10);
     const splitter = new FrameSplitter();

@@ -1,11 +1,11 @@
 import { checkPrefix, defaultFrameLimits, PREFIX_SIZE, type FrameLimits } from './frame-limits.js';
 
-// Memory for a frame up to this size is allocated at once. For larger frames it grows with the received bytes, so that a length word alone does not
-// cost 16 MiB.
-const EAGER_SIZE_MAX = 65_536;
-// Each outgrown buffer is garbage, and Node 24 collects its whole heap for every 64 MiB of such garbage. Up to this size, a frame therefore grows by
-// a large factor if there is memory to spare. Otherwise it doubles.
-const FAST_GROWTH = { factor: 32, sizeMax: 2 * 1024 * 1024 };
+// A frame that has not been allocated whole is collected in pieces, so that it reserves at most this much beyond the bytes that have arrived.
+// Smaller pieces would cost more as objects than as bytes.
+const PIECE_SIZE_MIN = 4096;
+// The pieces become garbage, and Node 24 collects its whole heap for every 64 MiB of such garbage. If there is memory to spare, a frame is therefore
+// allocated whole once a small part of it has arrived. The factor ensures that a length word alone does not cost megabytes.
+const EARLY_ALLOCATION = { factor: 32, sizeMin: 65_536, sizeMax: 2 * 1024 * 1024 };
 
 type Deliver = (bytes: Buffer, from: number, to: number) => void;
 
@@ -13,19 +13,23 @@ type Deliver = (bytes: Buffer, from: number, to: number) => void;
 export class FrameSplitter {
   /** @internal Whether a frame may reserve many times the bytes that have arrived. */
   hasMemoryToSpare = false;
-  /** The received part of an incomplete frame. */
+  /** The last piece of an incomplete frame, or the memory for all of it. */
   private partial: Buffer | undefined;
+  /** The full pieces before `partial`. */
+  private readonly pieces: Buffer[] = [];
+  private piecesSize = 0;
   private filled = 0;
-  /** Size of the whole frame in `partial`; 0 until its prefix has arrived. */
+  /** Size of the whole frame; 0 until its prefix has arrived. */
   private wanted = 0;
 
   /**
    * @param limits may be replaced between two chunks
-   * @param eagerSizeMax for a trusted peer. Growing a frame leaves as much garbage as the frame has bytes
+   * @param eagerSizeMax frames up to this size are allocated whole at once. Raise it for a trusted peer, because collecting a frame in pieces
+   * leaves as much garbage as the frame has bytes
    */
   constructor(
     public limits: FrameLimits = defaultFrameLimits,
-    private readonly eagerSizeMax = EAGER_SIZE_MAX,
+    private readonly eagerSizeMax = PIECE_SIZE_MIN,
   ) {}
 
   /** Bytes of the incomplete frame. */
@@ -35,7 +39,7 @@ export class FrameSplitter {
 
   /** @internal The memory that the incomplete frame takes, including the room for bytes that have not arrived. */
   get reservedSize(): number {
-    return this.partial?.length ?? 0;
+    return this.piecesSize + (this.partial?.length ?? 0);
   }
 
   /**
@@ -70,9 +74,9 @@ export class FrameSplitter {
       this.wanted = checkPrefix(partial, 0, this.limits);
     }
     const end = Math.min(chunk.length, at + this.wanted - this.filled);
-    const frame = this.reserve(partial, this.filled + end - at);
-    chunk.copy(frame, this.filled, at, end);
-    this.filled += end - at;
+    at += this.fill(partial, chunk, at, end);
+    const frame = at < end ? this.reserve(partial, end - at) : partial;
+    if (at < end) this.fill(frame, chunk, at, end);
     this.partial = frame;
     if (this.filled === this.wanted) {
       this.partial = undefined;
@@ -83,13 +87,34 @@ export class FrameSplitter {
     return end;
   }
 
-  private reserve(partial: Buffer, needed: number): Buffer {
-    if (needed <= partial.length) return partial;
-    const generous = this.hasMemoryToSpare ? Math.min(needed * FAST_GROWTH.factor, FAST_GROWTH.sizeMax) : 0;
-    const allowed = Math.max(this.eagerSizeMax, EAGER_SIZE_MAX, needed * 2, generous);
-    const grown = Buffer.allocUnsafe(Math.min(this.wanted, allowed));
-    partial.copy(grown, 0, 0, this.filled);
-    return grown;
+  /** @returns the number of bytes for which `partial` had room */
+  private fill(partial: Buffer, chunk: Buffer, from: number, to: number): number {
+    const copied = chunk.copy(partial, this.filled - this.piecesSize, from, to);
+    this.filled += copied;
+    return copied;
+  }
+
+  /** @returns the buffer that follows a full one: another piece, or the whole frame with the received bytes. The last buffer is always whole. */
+  private reserve(full: Buffer, missingSize: number): Buffer {
+    this.pieces.push(full);
+    this.piecesSize = this.filled;
+    const pieceSize = Math.max(missingSize, PIECE_SIZE_MIN);
+    // A slice of Node's pool would keep its whole slab alive, which `reservedSize` does not count.
+    if (this.wanted > Math.max(this.filled + pieceSize, this.wholeSizeMax(this.filled + missingSize)))
+      return Buffer.allocUnsafeSlow(pieceSize);
+    const frame = Buffer.allocUnsafe(this.wanted);
+    let at = 0;
+    for (const piece of this.pieces) at += piece.copy(frame, at);
+    this.pieces.length = 0;
+    this.piecesSize = 0;
+    return frame;
+  }
+
+  /** The largest frame that may be allocated whole when this much of it has arrived. */
+  private wholeSizeMax(arrivedSize: number): number {
+    if (!this.hasMemoryToSpare) return this.eagerSizeMax;
+    const { factor, sizeMin, sizeMax } = EARLY_ALLOCATION;
+    return Math.max(this.eagerSizeMax, sizeMin, Math.min(arrivedSize * factor, sizeMax));
   }
 
   /** Keeps the end of a chunk as an incomplete frame. */

@@ -8,6 +8,9 @@ import { defaultLimits } from './config.js';
 import { Connection, type ConnectionTraits } from './connection.js';
 import { TurnFlush } from './outbox.js';
 
+/** The length word and the header word, which arrive before the size of a frame is known. */
+const PREFIX_SIZE = 8;
+
 /** The connections of one server. Each request runs until the test calls its entry in `running`. */
 function create(count: number, limits = defaultLimits, inputSize = 1_000_000) {
   const clock = new FakeClock();
@@ -54,14 +57,32 @@ describe('the limits for all connections', () => {
   it.each([100, 65_536, 1_500_000])('count all the memory of a large frame of which %d bytes have arrived', async (size) => {
     const { caller, clock, input, peers } = create(1);
     const frame = Buffer.concat(caller.encode(caller.call(HeartBeat, {}, { body: Buffer.alloc(8_000_000), address: '' }), 1, 0));
-    const allocate = jest.spyOn(Buffer, 'allocUnsafe');
+    const allocate = jest.spyOn(Buffer, 'allocUnsafeSlow');
     peers[0]?.remote.write([frame.subarray(0, size)]);
     await clock.settle();
-    const largest = Math.max(...allocate.mock.calls.map(([allocated]) => allocated));
+    const allocated = allocate.mock.calls.reduce((sum, [pieceSize]) => sum + pieceSize, PREFIX_SIZE);
     allocate.mockRestore();
-    expect(input.used).toBe(largest);
-    expect(largest).toBeLessThanOrEqual(Math.max(65_536, 32 * size));
-    expect(largest).toBeLessThanOrEqual(Math.max(2 * 1024 * 1024, 2 * size));
+    expect(input.used).toBe(allocated);
+    expect(allocated).toBeGreaterThanOrEqual(size);
+    expect(allocated).toBeLessThanOrEqual(size + 4096);
+  });
+
+  it.each([
+    { uploads: 48, size: 1024 * 1024, arrivedSize: 540_000 },
+    { uploads: 800, size: 60_000, arrivedSize: 10_000 },
+  ])('let a send pass beside $uploads slow uploads whose received bytes fit the budget', async ({ uploads, size, arrivedSize }) => {
+    const { caller, clock, running, peers } = create(uploads + 1, defaultLimits, 32 * 1024 * 1024);
+    const frameOf = (bodySize: number) =>
+      Buffer.concat(caller.encode(caller.call(HeartBeat, {}, { body: Buffer.alloc(bodySize), address: '' }), 1, 0));
+    const write = async (streams: typeof peers, bytes: Buffer, step: number) => {
+      for (let at = 0; at < bytes.length; at += step) {
+        for (const { remote } of streams) remote.write([bytes.subarray(at, at + step)]);
+        await clock.settle();
+      }
+    };
+    await write(peers.slice(1), frameOf(size).subarray(0, arrivedSize), 25_000);
+    await write(peers.slice(0, 1), frameOf(2_000_000), 65_536);
+    expect(running).toHaveLength(1);
   });
 
   it('let a send pass while many slow peers have only begun their large frames', async () => {
