@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
-import { choiceOption, durationOption, InvalidInput, type LoadBalancing, switchOption } from 'rocketmq-core/client';
-import type { BatchOptions, ConsumeFrom } from './listener-options.js';
+import { choiceOption, durationOption, InvalidInput, switchOption } from 'rocketmq-core/client';
+import type { BatchOptions, ConsumeFrom, ListenerConfiguration, ListenerSettings } from './listener-options.js';
 
 /** The default time after which a consumer gives up on a call. */
 export const CONSUME_TIMEOUT_MS = 15 * 60_000;
@@ -23,27 +23,42 @@ function consumeFrom(field: string, value: ConsumeFrom): ConsumeFrom {
   return { timestamp };
 }
 
-const readers: Readonly<Record<string, (field: string, value: never) => unknown>> = {
+/** For an object or a function, which the code that uses it checks. The type refuses an option whose value can arrive as text. */
+const asGiven = <Value extends object>(_field: string, value: Value): Value => value;
+
+export type OptionalSetting = Exclude<keyof ListenerConfiguration, 'topic' | 'group' | 'selector'>;
+type ValueOf<Name extends OptionalSetting> = NonNullable<ListenerSettings[Name]>;
+
+/**
+ * The options that a listener may omit, each with the function that reads its value. The compiler reports an option of ListenerConfiguration
+ * that is missing here, and a function that returns another type.
+ */
+const readers: { readonly [Name in OptionalSetting]: (field: string, value: ValueOf<Name>) => ValueOf<Name> } = {
   autoStart: onOrOff,
   batch,
   broadcasting: onOrOff,
+  codec: asGiven,
   concurrency: wholeNumber,
   consumeFrom,
+  consumer: asGiven,
   consumeTimeoutMs: wholeNumber,
   handlerTimeoutMs: wholeNumber,
   invisibleTimeMs: wholeNumber,
-  loadBalancing: (field, value: LoadBalancing) => choiceOption(field, value, ['queue', 'message']),
+  loadBalancing: (field, value) => choiceOption(field, value, ['queue', 'message']),
   maxReconsumeTimes: wholeNumber,
-  orderBy: (field, value: 'queue' | 'key') => choiceOption(field, value, ['queue', 'key']),
+  orderBy: (field, value) => choiceOption(field, value, ['queue', 'key']),
+  rateLimit: asGiven,
+  retry: asGiven,
 };
+
+export const optionalSettings = Object.keys(readers) as readonly OptionalSetting[];
 
 /**
  * Reads an option of a listener, which may come from the environment or a file, where the compiler does not see it.
  * @returns undefined when the option is not set
  * @throws InvalidInput
  */
-export function listenerValue(field: string, value: unknown): unknown {
+export function listenerValue<Name extends OptionalSetting>(field: Name, value: unknown): ValueOf<Name> | undefined {
   if (value === undefined || value === null || value === '') return undefined;
-  const read = readers[field];
-  return read === undefined ? value : read(field, value as never);
+  return readers[field](field, value as ValueOf<Name>);
 }
