@@ -1,6 +1,6 @@
 // Copies the order service into a project that stands alone, with the full package of this clone as a tarball.
 // Usage: npm run copy-sample -- <new folder> [--database postgres|mysql]
-import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { manifest } from './build/tree.mjs';
@@ -11,8 +11,8 @@ const SAMPLE = 'apps/sample-order';
 const PROJECT = join(SAMPLE, 'standalone');
 /** The tests that need the demonstrations or this repository. */
 const DEMO = [
-  'test/demo.spec.ts',
-  'test/demo-settings.spec.ts',
+  'test/demo.ci.spec.ts',
+  'test/demo-settings.ci.spec.ts',
   'test/pile-up.long.spec.ts',
   'test/shop.ts',
   'test/free-port.ts',
@@ -69,6 +69,9 @@ cpSync(tarball, join(target, 'vendor', basename(tarball)));
 const variant = join(SAMPLE, database);
 const filter = (path) => !LEFT_OUT[database].some((name) => join(SAMPLE, name) === path);
 for (const part of ['src', 'test', 'migrations']) cpSync(join(SAMPLE, part), join(target, part), { recursive: true, filter });
+// The suffix selects a gate of this repository, and means nothing in the copy.
+for (const name of readdirSync(join(target, 'test')).filter((file) => file.endsWith('.ci.spec.ts')))
+  renameSync(join(target, 'test', name), join(target, 'test', name.replace('.ci.spec.ts', '.spec.ts')));
 for (const source of [PROJECT, variant]) cpSync(source, target, { recursive: true });
 
 const read = (...path) => readFileSync(join(...path), 'utf8');
