@@ -20,8 +20,8 @@ export async function streamedRequest(
   onValue: (value: unknown, isLast: boolean) => Promise<void>,
 ): Promise<void> {
   assertGeneratedId(draft.options, 'a request');
-  const { timeoutMs = connection.options.producer?.sendMsgTimeoutMs ?? TIMEOUT_MS, properties } = draft.options;
-  const options = { ...draft.options, timeoutMs, properties: { ...properties, [STREAM_PROPERTY]: 'true' } };
+  const defaultTimeoutMs = connection.options.producer?.sendMsgTimeoutMs === undefined ? TIMEOUT_MS : undefined;
+  const options = { ...draft.options, properties: { ...draft.options.properties, [STREAM_PROPERTY]: 'true' } };
   const destination = parseDestination(draft.destination);
   const codec = codecOf(destination, options, connection);
   const emit = async (reply: ReplyMessage, isLast: boolean) => {
@@ -45,7 +45,7 @@ export async function streamedRequest(
   const producer = await connection.producer();
   const last = await connection.sends
     .run({ kind: 'request', messages: [message], shardingKey: options.shardingKey }, ([changed = message]) =>
-      producer.request(changed, { ...sendOptionsOf(options), signal, roleOf }),
+      producer.request(changed, { ...sendOptionsOf(options), signal, roleOf, defaultTimeoutMs }),
     )
     // The values that have arrived come before any error, and an error of the codec replaces that of the aborted request.
     .finally(() => emitted);

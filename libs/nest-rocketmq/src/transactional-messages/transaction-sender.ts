@@ -110,9 +110,10 @@ export class TransactionSender implements OnModuleInit, OnApplicationBootstrap {
   }
 
   private async start(): Promise<TransactionProducer> {
-    const { producer: settings, transactions } = this.connection.options;
+    const { producerOptions: settings } = this.connection;
+    const { transactions } = this.connection.options;
     const client = await this.connection.start();
-    if (settings?.group === undefined && transactions?.group === undefined) {
+    if (settings.group === undefined && transactions?.group === undefined) {
       this.logger.warn(
         'transactional messages are being sent with the default producer group. Brokers may send a transaction check to any process in the group, so give each service its own `producer.group`',
       );
@@ -123,10 +124,11 @@ export class TransactionSender implements OnModuleInit, OnApplicationBootstrap {
       topics: [...new Set([PROBE_TOPIC, ...topics])],
       ...transactions,
       // Not the group of the template's producer: brokers send a check to any member of the group, and a plain producer cannot answer.
-      group: transactions?.group ?? `${settings?.group ?? PRODUCER_GROUP}-transactions`,
+      group: transactions?.group ?? `${settings.group ?? PRODUCER_GROUP}-transactions`,
       listeners,
     });
     await producer.start();
+    this.connection.adopt(producer);
     return producer;
   }
 

@@ -82,13 +82,15 @@ export interface RequestOptions extends SendOptions {
    * @internal
    */
   readonly roleOf?: (reply: ReplyMessage) => 'ignored' | 'partial' | 'last';
+  /** Takes the place of `sendMsgTimeoutMs`. Unlike `timeoutMs`, it does not limit the wait for a broker. @internal */
+  readonly defaultTimeoutMs?: number;
 }
 
 /** Chooses the queue of a message. `queues` has at least one element and is sorted by broker and queue id. */
 export type QueueSelector<A = unknown> = (queues: readonly MessageQueue[], message: OutgoingMessage, arg: A) => MessageQueue;
 
 export interface SendOptions {
-  /** Time limit for the send with all its attempts, ms; default `sendMsgTimeoutMs` of the producer. */
+  /** Time limit for the send with all its attempts and waits, even under `waitForBrokerMs`, ms; default `sendMsgTimeoutMs` of the producer. */
   readonly timeoutMs?: number;
   /** Aborts the send. The broker may still store a request that was already written: the error then has the outcome `unknown`. */
   readonly signal?: AbortSignal;

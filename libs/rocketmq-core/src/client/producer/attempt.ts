@@ -1,10 +1,11 @@
-import { OperationFailed } from '../../base/index.js';
+import { isOperationFailed, OperationFailed } from '../../base/index.js';
 import { MAY_BE_STORED_REMARK, type MessageQueue, ResponseCode, WRONG_BROKER_REMARK } from '../../protocol/index.js';
 import { refusalOf } from '../errors.js';
 import type { SendAnswer } from '../instance/calls.js';
 import type { SendStatus } from '../message-types.js';
 import { statusByCode } from './confirmation.js';
 import type { Payload } from './outgoing.js';
+import { isThrottling } from './throttling.js';
 
 /** The broker's answer to a stored request. */
 export interface Stored {
@@ -21,6 +22,8 @@ export interface Stored {
 /** The result of one request of a send. */
 export type Attempt =
   | { readonly kind: 'stored'; readonly stored: Stored }
+  /** A one-way request, which gets no answer. */
+  | { readonly kind: 'written' }
   | { readonly kind: 'refused'; readonly code: number; readonly remark: string | undefined }
   /** `sent`: the request was written to the socket, so the broker may have stored the message. */
   | { readonly kind: 'broken'; readonly error: OperationFailed; readonly sent: boolean };
@@ -30,7 +33,7 @@ const failoverCodes: ReadonlySet<number> = new Set([ResponseCode.SYSTEM_BUSY, Re
 const DEFAULT_REGION = 'DefaultRegion';
 
 export function mayHaveStored(attempt: Attempt, { reply }: Payload): boolean {
-  if (attempt.kind !== 'refused') return attempt.kind === 'stored' || attempt.sent;
+  if (attempt.kind !== 'refused') return attempt.kind !== 'broken' || attempt.sent;
   // A broker also answers SYSTEM_ERROR when it has written the message and a later step failed. For a reply this code means that the requester did
   // not get it.
   if (attempt.code === ResponseCode.SYSTEM_ERROR) return reply !== true && !isQueueGone(attempt);
@@ -50,6 +53,12 @@ export function suggestsFailover(attempt: Attempt): boolean {
   return attempt.kind === 'broken' && attempt.error.retriable && attempt.error.reason !== 'overload';
 }
 
+/** Whether the attempt found its broker or the name servers stopped, starting or silent. */
+export function suggestsAbsence(attempt: Attempt): boolean {
+  if (attempt.kind !== 'refused') return suggestsFailover(attempt);
+  return attempt.code === ResponseCode.GO_AWAY || (suggestsFailover(attempt) && !isThrottling(attempt));
+}
+
 export function attemptOf(queue: MessageQueue, answer: SendAnswer): Attempt {
   const status = statusByCode.get(answer.code);
   if (status === undefined) return { kind: 'refused', ...refusalOf(answer) };
@@ -61,4 +70,10 @@ export function attemptOf(queue: MessageQueue, answer: SendAnswer): Attempt {
   const { topic, brokerName } = queue;
   const stored = { status, queue: { topic, brokerName, queueId }, queueOffset, msgId, transactionId, recallHandle, regionId };
   return { kind: 'stored', stored };
+}
+
+/** Any other error is a defect, and is thrown again. */
+export function asOperationFailed(error: unknown): OperationFailed {
+  if (isOperationFailed(error)) return error;
+  throw error;
 }

@@ -75,24 +75,26 @@ export class AutoBatches {
   /** Settles each send, and never rejects. */
   private async sendTogether(sends: readonly JoinedSend[]): Promise<void> {
     const { sender, settings, clock } = this.parts;
-    const timeoutMs = settings.sendMsgTimeoutMs;
+    const { sendMsgTimeoutMs: timeoutMs, waitForBrokerMs } = settings;
     if (sends.length < 2) return this.sendEach(sends, timeoutMs);
     const leftMs = countdown(clock, timeoutMs);
     try {
       const messages = sends.map(({ message }) => message);
-      const stored = await sender.send(batchPayload(messages), 'any', { timeoutMs });
+      const stored = await sender.send(batchPayload(messages), 'any', { timeoutMs, waitForBrokerMs });
       const offsetIds = stored.msgId.split(',');
       sends.forEach(({ message, resolve }, at) => {
         resolve({ ...stored, queueOffset: stored.queueOffset + at, msgId: offsetIds[at] ?? '', transactionId: message.messageId });
       });
     } catch (error) {
-      if (isRefusedContent(error)) this.sendEach(sends, leftMs());
+      // A batch that has waited for its broker has no time left.
+      if (isRefusedContent(error)) this.sendEach(sends, waitForBrokerMs > 0 ? timeoutMs : leftMs());
       else for (const { reject } of sends) reject(error);
     }
   }
 
   private sendEach(sends: readonly JoinedSend[], timeoutMs: number): void {
     const { sender, settings } = this.parts;
-    for (const { message, resolve } of sends) resolve(sender.send(singlePayload(message, settings), 'any', { timeoutMs }));
+    const limits = { timeoutMs, waitForBrokerMs: settings.waitForBrokerMs };
+    for (const { message, resolve } of sends) resolve(sender.send(singlePayload(message, settings), 'any', limits));
   }
 }

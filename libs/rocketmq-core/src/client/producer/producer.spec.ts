@@ -30,6 +30,7 @@ function create(options: Partial<ProducerOptions> = {}, send: (payload: Payload)
   let id = 0;
   let refused: Error | undefined;
   const sender = {
+    endWaitsIn: () => undefined,
     send: (payload: Payload, target: Target, { timeoutMs }: { timeoutMs: number }) => {
       sent.push({ payload, target, timeoutMs });
       return send(payload);

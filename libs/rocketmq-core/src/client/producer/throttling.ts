@@ -67,6 +67,15 @@ export class KeyedSend {
     return this.state.lastWritten > this.number || this.state.open > this.state.waiting;
   }
 
+  /** Whether only the first attempts of later sends stand in its way. They may still fail, and then wait behind this send. */
+  get isContested(): boolean {
+    return this.state.lastWritten <= this.number && this.isOvertaken;
+  }
+
+  get isOldest(): boolean {
+    return this.older === undefined;
+  }
+
   /** Holds later sends back until this one has ended. Resolves when the earlier ones have ended. */
   awaitTurn(): Promise<void> {
     if (!this.isWaiting) this.state.waiting += 1;

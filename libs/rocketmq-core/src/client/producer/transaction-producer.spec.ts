@@ -46,6 +46,7 @@ function create(options: Partial<TransactionProducerOptions> = {}) {
     transactionId: 'ID1',
   });
   const sender = {
+    endWaitsIn: () => undefined,
     send: async (payload: Payload) => {
       payloads.push(payload);
       await scripted.sending?.promise;

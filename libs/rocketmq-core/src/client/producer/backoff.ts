@@ -1,0 +1,101 @@
+import { type Clock, type Random, sleep } from '../../runtime/index.js';
+import type { ProducerSettings } from '../config/producer-options.js';
+import { within } from '../instance/deadline.js';
+import { asOperationFailed } from './attempt.js';
+import { BrokerWaits } from './broker-waits.js';
+import type { SendProgress } from './send-progress.js';
+import { type KeyedSend, KeyOrder, throttlePauseMs } from './throttling.js';
+
+interface BackoffParts {
+  readonly settings: Pick<ProducerSettings, 'sendMsgTimeoutMs'>;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/** Makes a producer's sends wait between their attempts while a broker is throttling or away, and keeps those of one key in order. */
+export class Backoff {
+  private readonly keyOrder = new KeyOrder();
+  private readonly waits: BrokerWaits;
+
+  constructor(private readonly parts: BackoffParts) {
+    this.waits = new BrokerWaits(parts.clock);
+  }
+
+  /** @returns the place of the send among those of its key, if it has a key */
+  begin({ payload, hints }: SendProgress): KeyedSend | undefined {
+    const key = payload.shardingKey ?? hints.orderKey;
+    return key === undefined ? undefined : this.keyOrder.begin(`${payload.topic} ${key}`);
+  }
+
+  end(progress: SendProgress, keyed: KeyedSend | undefined): void {
+    keyed?.end(progress.possibleCopies > 0);
+    this.waits.leave(progress, progress.hasSucceeded);
+  }
+
+  endWaitsIn(timeoutMs: number): void {
+    this.waits.endIn(timeoutMs);
+  }
+
+  /**
+   * Pauses after an attempt that was throttled or found its broker away, and that does not count.
+   * @param destination the topic or broker for which the send waits under `waitForBrokerMs`
+   * @returns whether another attempt follows
+   */
+  async follows(progress: SendProgress, keyed: KeyedSend | undefined, destination?: string): Promise<boolean> {
+    const goesOn = await (keyed === undefined ? this.pauses(progress, destination) : this.pausesInOrder(progress, keyed, destination));
+    if (!goesOn) return false;
+    progress.pauses += 1;
+    progress.isOvertaken = keyed?.isOvertaken === true;
+    return !progress.isOvertaken;
+  }
+
+  /** Waits until the earlier sends of the key have ended. @returns whether the send continues */
+  async awaitsTurn(progress: SendProgress, keyed: KeyedSend): Promise<boolean> {
+    const { clock } = this.parts;
+    const what = 'waiting for an earlier send with the same sharding key';
+    try {
+      await within(keyed.awaitTurn(), { clock, timeoutMs: progress.lastStartMs - clock.monotonic(), signal: progress.signal, what });
+      return this.resumes(progress);
+    } catch (error) {
+      progress.hasWaited = true;
+      // After a timeout the last attempt names the cause better.
+      if (progress.attempts === 0 || progress.signal?.aborted === true) progress.interrupt(asOperationFailed(error));
+      return false;
+    }
+  }
+
+  private async pausesInOrder(progress: SendProgress, keyed: KeyedSend, destination: string | undefined): Promise<boolean> {
+    // The earlier sends of the key do the waiting for the broker. A pause for each of thousands would outlast the time limit.
+    const needsPause = destination === undefined || keyed.isOldest;
+    let goesOn = (await this.awaitsTurn(progress, keyed)) && (!needsPause || (await this.pauses(progress, destination)));
+    while (goesOn && progress.waitEndMs !== undefined && keyed.isContested) goesOn = await this.pauses(progress);
+    return goesOn;
+  }
+
+  private async pauses(progress: SendProgress, destination?: string): Promise<boolean> {
+    const { clock, random } = this.parts;
+    const { waitEndMs, lastStartMs, signal } = progress;
+    const pauseMs = Math.min(throttlePauseMs(progress.pauses, random), Math.floor(lastStartMs - clock.monotonic()));
+    if (pauseMs <= 0) return false;
+    try {
+      if (waitEndMs === undefined) await sleep(clock, pauseMs, signal);
+      else if (destination === undefined) await this.waits.pause(progress, pauseMs);
+      else await this.waits.awaitBroker(progress, destination, pauseMs, waitEndMs - clock.monotonic());
+    } catch (error) {
+      progress.interrupt(asOperationFailed(error));
+      return false;
+    }
+    return this.resumes(progress);
+  }
+
+  /** Whether a send continues after a wait. */
+  private resumes(progress: SendProgress): boolean {
+    if (progress.waitEndMs === undefined) return true;
+    const { clock, settings } = this.parts;
+    progress.hasWaited = true;
+    progress.renew(clock.monotonic(), settings.sendMsgTimeoutMs);
+    const interruption = this.waits.interruption(progress);
+    if (interruption !== undefined) progress.interrupt(interruption);
+    return interruption === undefined;
+  }
+}
