@@ -1,4 +1,4 @@
-// Packs `nest-rocketmq` together with the packages that an application uses beside it. pnpm lets an application import only its direct dependencies, and
+// Packs `nest-rocketmq` together with the packages that an application uses beside it, and with the servers. pnpm lets an application import only its direct dependencies, and
 // links only their commands, so the others become entry points of this one: `rocketmq-core/client` turns into `nest-rocketmq/core/client`.
 // They lie in plain folders, because the package managers do not agree on `bundleDependencies`.
 // Usage: npm run package [-- <folder>]      the default folder is artifacts/release
@@ -9,7 +9,14 @@ import { ALWAYS_PACKED, copyPackage, packCopies, withStaging } from './staging.m
 
 const MAIN = 'libs/nest-rocketmq';
 /** The included packages by their folders in the full one. */
-const INCLUDED = { core: 'libs/rocketmq-core', console: 'apps/console', grpc: 'libs/rocketmq-grpc', server: 'libs/rocketmq-server' };
+const INCLUDED = {
+  core: 'libs/rocketmq-core',
+  console: 'apps/console',
+  grpc: 'libs/rocketmq-grpc',
+  server: 'libs/rocketmq-server',
+  broker: 'apps/broker',
+  namesrv: 'apps/namesrv',
+};
 /** The folder in the full package and the project of each part. */
 export const PARTS = [['', MAIN], ...Object.entries(INCLUDED)];
 const SPECIFIER = new RegExp(
@@ -38,7 +45,7 @@ export function fullManifest() {
   );
   const isOptional = (name) =>
     [main, ...parts].every((one) => one.peerDependencies?.[name] === undefined || one.peerDependenciesMeta?.[name]?.optional);
-  const entries = parts.flatMap(({ folder, exports }) =>
+  const entries = parts.flatMap(({ folder, exports = {} }) =>
     Object.entries(under(folder, exports)).map(([path, target]) => [folder + path.slice(1), target]),
   );
   // For the module resolution `node10`, which ignores `exports`.

@@ -166,7 +166,7 @@ const checkWithPnpm = async () => (await followTutorial('pnpm')).lines.join('\n'
 async function checkClient(path) {
   for (const entry of [hasFullPackage(path) ? 'nest-rocketmq/core/client' : 'rocketmq-core/client', 'nest-rocketmq']) {
     const server = (await filesOf(path, entry)).find((url) =>
-      /rocketmq[-/](core\/dist\/src\/(broker|namesrv|service|store)|grpc)\/|protobufjs/.test(url),
+      /rocketmq[-/](core\/dist\/src\/(broker|namesrv|service|store)|grpc|server|broker|namesrv|console)\/|protobufjs/.test(url),
     );
     if (server !== undefined) throw new Error(`the import of ${entry} loads ${server}`);
   }

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { eventually, freeListenPort, MemoryFileSystem, ScriptedProcess } from 'rocketmq-core/testing';
-import { runBroker, type BrokerRuntime } from '../src/broker-app.js';
+import { runBroker } from '../src/broker-app.js';
+import type { BrokerRuntime } from '../src/broker-service.js';
 import { apacheMetrics } from './apache-metrics.js';
 
 describe('rocketmq-broker', () => {

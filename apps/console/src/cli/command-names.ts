@@ -15,9 +15,8 @@ const onlyInMqadmin = `
   .trim()
   .split(/\s+/);
 
-const LOCAL_CLUSTER = 'To start a local RocketMQ cluster, run: rocketmq dev';
-const serverAdvice = (server: string, name: string) =>
-  `to start a ${server}, use the separate rocketmq-${name} command (see "Separate packages" in the manual). ${LOCAL_CLUSTER}`;
+const LOCAL_CLUSTER = 'To start a local RocketMQ cluster, run: rocketmq dev. In production, run: rocketmq serve';
+const serverAdvice = (server: string, name: string) => `to start a ${server}, use the rocketmq-${name} command. ${LOCAL_CLUSTER}`;
 
 /** Our commands for the usual purpose of some commands of mqadmin. */
 const alternatives: Readonly<Record<string, string>> = {
@@ -87,7 +86,7 @@ function canonicalName(word: string, names: readonly string[]): string {
   if (alternative !== undefined) throw new UsageError(`${word} is not supported: use rocketmq ${alternative} or Apache's mqadmin instead`);
   if (onlyInMqadmin.some(isMeant)) throw new UsageError(`${word} is not supported: use Apache's mqadmin instead`);
   if (word === 'namesrv') throw new UsageError(serverAdvice('name server', word));
-  if (['start', 'up', 'run', 'serve', 'server'].some(isMeant)) throw new UsageError(`unknown command ${word}. ${LOCAL_CLUSTER}`);
+  if (['start', 'up', 'run', 'server'].some(isMeant)) throw new UsageError(`unknown command ${word}. ${LOCAL_CLUSTER}`);
   const nearest = nearestName(word, [...names, ...firstWords()]);
   throw new UsageError(
     `unknown command ${word}: ${nearest === undefined ? 'run rocketmq help to list all commands' : `did you mean ${nearest}?`}`,

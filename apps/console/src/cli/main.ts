@@ -32,6 +32,9 @@ async function runCommand(): Promise<void> {
 if (process.argv[2] === 'console') {
   process.argv.splice(2, 1);
   await import('../main.js');
+} else if (process.argv[2] === 'serve') {
+  process.argv.splice(2, 1);
+  await launch(() => import('./serve-main.js'));
 } else {
   await launch(process.argv[2] === 'dev' ? () => import('./dev-main.js') : runCommand);
 }

@@ -50,7 +50,9 @@ export async function runCli(args: readonly string[], { stdin, stdout, stderr, e
 function createProgram(stdout: Sink, stderr: Sink, run: (command: CommandDefinition, flags: Flags) => Promise<void>): Command {
   const { version } = createRequire(import.meta.url)('../../package.json') as { version: string };
   const program = new Command('rocketmq')
-    .description('Manages a RocketMQ cluster with mqadmin-compatible commands, and runs a local cluster for development (rocketmq dev).')
+    .description(
+      'Manages a RocketMQ cluster with mqadmin-compatible commands, and runs RocketMQ for development (rocketmq dev) and production (rocketmq serve).',
+    )
     .version(version)
     .addHelpText('after', () => `\n${shortNamesHelp()}`)
     .enablePositionalOptions()
@@ -86,7 +88,9 @@ function addCommonOptions(command: Command): void {
 /** main.ts starts these, which have their own parsers and signal handlers. */
 function addServers(program: Command): void {
   program.commandsGroup('Servers:');
-  for (const command of [devCommand(), new Command('console').description('Serve the web console; see rocketmq console --help')]) {
+  const serve = new Command('serve').description('Run RocketMQ in production on one machine; see rocketmq serve --help');
+  const page = new Command('console').description('Serve the web console; see rocketmq console --help');
+  for (const command of [devCommand(), serve, page]) {
     program.addCommand(command.copyInheritedSettings(program));
     command.action(() => {
       throw new UsageError(`${command.name()} must be the first argument: rocketmq ${command.name()} [options]`);

@@ -17,6 +17,8 @@ export interface StartOptions extends ConsoleOptions {
   readonly port?: number;
   /** Serves on any address as on loopback; default false. */
   readonly allowAnonymous?: boolean;
+  /** For `rocketmq serve`, which knows that its broker requires a login. The console then need not find that out with an anonymous request. @internal */
+  readonly requiresLogin?: boolean;
 }
 
 export interface RunningConsole {
@@ -31,11 +33,13 @@ export async function startConsole({
   host = DEFAULT_HOST,
   port = DEFAULT_PORT,
   allowAnonymous,
+  requiresLogin = false,
   ...options
 }: StartOptions): Promise<RunningConsole> {
   if (!Number.isInteger(port) || port < 0 || port > 65_535) throw new InvalidInput('port', 'port must be an integer from 0 to 65535');
   if (host === '') throw new InvalidInput('host', 'host must not be empty');
-  const handler = createConsole({ ...options, guarded: switchOption('allowAnonymous', allowAnonymous, false) || isLoopback(host) });
+  const isTrusted = switchOption('allowAnonymous', allowAnonymous, false) || isLoopback(host);
+  const handler = createConsole({ ...options, guarded: isTrusted && !requiresLogin });
   const server = createServer({ requestTimeout: REQUEST_TIMEOUT_MS }, (request, response) => void handler.handle(request, response));
   server.maxConnections = CONNECTIONS_MAX;
   await detached(() => once(server.listen(port, host), 'listening')).catch(async (cause: Error) => {

@@ -14,4 +14,5 @@ export {
   type Clock,
   type FileSystem,
 } from '../runtime/index.js';
+export { applicationFeatures } from '../service/application-features.js';
 export { runService } from '../service/service-run.js';

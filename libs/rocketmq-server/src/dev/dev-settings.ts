@@ -1,13 +1,11 @@
 import type { BrokerConfig } from 'rocketmq-core/broker';
-import { smallFileSizes } from 'rocketmq-core/internal';
+import { applicationFeatures, smallFileSizes } from 'rocketmq-core/internal';
 
 const MIB = 1024 * 1024;
 
 /** How the broker of `rocketmq dev` differs from Apache's defaults. */
 export const devBrokerSettings: Partial<BrokerConfig> = {
-  enablePropertyFilter: true,
-  traceTopicEnable: true,
-  recallMessageEnable: true,
+  ...applicationFeatures,
   updateBrokerConfigEnable: true,
   // A watch mode restarts the application without a shutdown, and its ordered listeners would wait a minute for their own locks.
   unlockQueuesOnDisconnect: true,

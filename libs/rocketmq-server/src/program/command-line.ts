@@ -27,9 +27,15 @@ function unexpectedWord(word: string, table: SettingTable): string {
 /**
  * Reads the command line, which has a flag for each setting and the short flags of Apache's start scripts.
  * @param manifest package.json of the program, with its name, version and description
+ * @param title the name and description of a program that is not named after its package
  */
-export function readCommandLine(table: SettingTable, { argv, stdout, stderr }: ProcessDoor, manifest: URL): CommandLine {
-  const { name, version, description } = JSON.parse(readFileSync(manifest, 'utf8')) as PackageInfo;
+export function readCommandLine(
+  table: SettingTable,
+  { argv, stdout, stderr }: ProcessDoor,
+  manifest: URL,
+  title?: { readonly name: string; readonly description: string },
+): CommandLine {
+  const { name, version, description } = { ...(JSON.parse(readFileSync(manifest, 'utf8')) as PackageInfo), ...title };
   const command = new Command(name)
     .version(version)
     .description(description)
