@@ -56,8 +56,8 @@ export type CallRecord = Readonly<
 /** What is recorded about one call of a handler while it runs. */
 export class CallState {
   /**
-   * How far the call has come in Nest's pipeline. It is `pipes` only after a pipe has failed, and `unknown` behind the guards of a handler whose
-   * method this package could not reach.
+   * How far the call has come in Nest's pipeline. It is `pipes` only after a pipe or a parameter decorator has failed, and `unknown` behind the
+   * guards of a handler whose method this package could not reach.
    */
   stage: 'guards' | 'interceptors' | 'pipes' | 'method' | 'unknown' | undefined;
   /** Each `Retry` and `Reject`, or list with one for a batch, that a stage has emitted since the method was last called. */

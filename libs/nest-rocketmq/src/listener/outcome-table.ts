@@ -73,7 +73,8 @@ export const outcomeTable: Readonly<Record<DeliveryEnd, OutcomeRow>> = {
     fate: 'dead letter',
     policyAsked: true,
     logged: 'error',
-    means: 'A pipe threw an error, so the handler was not called. This excludes an HttpException with a status of 500 or above.',
+    means:
+      'A pipe or a parameter decorator threw an error, so the handler was not called. This excludes an HttpException with a status of 500 or above.',
   },
   'guard denied': {
     fate: 'dead letter',

@@ -10,6 +10,7 @@ import { markIfGenerator } from '../listener/listener-warnings.js';
 import { isTestDouble } from '../listener/listener.metadata.js';
 import { warnAboutMissingModule } from '../listener/missing-module.js';
 import { noteRefusal, whenStream } from './delivery-end.js';
+import { recordParameterDecorators } from './parameter-recorder.js';
 import { serialized } from './serial-calls.js';
 import { isSameObject } from '../proxies.js';
 
@@ -121,5 +122,6 @@ function withMetadataOf(from: object, to: Method): Method {
 /** Makes a method record its calls. @param marker is needed at startup, when Nest has collected the classes of enhancers already */
 export function recordMethod(target: object, name: string | symbol, descriptor: PropertyDescriptor, marker?: MethodRecorder): void {
   descriptor.value = recorded(descriptor.value as Method, name);
+  recordParameterDecorators(target, name);
   UseInterceptors(marker ?? MethodRecorder)(target, name, descriptor);
 }

@@ -12,6 +12,7 @@ import { PARAM_METADATA, paramValue } from '../pipeline/message-params.js';
 import { isSingleton, MessageScopes, type Wrapper } from '../pipeline/message-scope.js';
 import { UncaughtErrors } from '../pipeline/nest-error-log.js';
 import { methodOf, MethodRecorder, recordMethod } from '../pipeline/method-recorder.js';
+import { recordParameterDecorators } from '../pipeline/parameter-recorder.js';
 
 type Method = (...args: unknown[]) => unknown;
 
@@ -80,6 +81,8 @@ export class ProviderHandlers {
     const singletons = kinds.flatMap((kind) => config[configMethods[kind].singletons]().map((instance) => ({ kind, instance })));
     const scoped = kinds.flatMap((kind) => config[configMethods[kind].scoped]().map((wrapper: Wrapper) => ({ kind, wrapper })));
     const creator = this.creatorWith(singletons);
+    // A decorator above the listener's, such as `@Bind`, may have added parameters.
+    recordParameterDecorators(provider.metatype?.prototype as object, listener.methodName);
     const shared = isSingleton(provider) ? { ...listener, instance: provider.instance as object } : undefined;
     if (shared !== undefined && scoped.length === 0) return inPipeline(creator, shared);
     const scopes = new MessageScopes(moduleRef, [provider, ...scoped.map(({ wrapper }) => wrapper)]);

@@ -7,11 +7,11 @@ import { InterceptorsConsumer } from '@nestjs/core/interceptors/interceptors-con
 import { PipesConsumer } from '@nestjs/core/pipes/pipes-consumer.js';
 import { isObservable, of, tap } from 'rxjs';
 import { CallState } from '../listener/call-state.js';
-import { currentDelivery } from '../listener/delivery-scope.js';
 import { isThrownRefusal } from '../listener/outcome.js';
 import { isRocketMQContext } from '../listener/rocketmq.context.js';
 import { lastValueOf, noteEmitted } from './delivery-end.js';
 import { isMethodRecorder, methodRecorder } from './method-recorder.js';
+import { recordingArgument } from './parameter-recorder.js';
 
 /** The private fields of a creator. */
 type Consumers = { guardsConsumer: GuardsConsumer; interceptorsConsumer: InterceptorsConsumer; pipesConsumer: PipesConsumer };
@@ -54,10 +54,7 @@ function recordStages(guards: GuardsConsumer, interceptors: InterceptorsConsumer
     return intercept.call(this, state === undefined ? chain : recordedChain(chain, state), args, ...rest);
   };
   pipes.applyPipes = function (...given) {
-    const state = currentDelivery()?.callState;
-    const applied = applyPipes.apply(this, given);
-    if (state?.stage === 'method' && !state.entered) applied.catch(() => (state.stage = 'pipes'));
-    return applied;
+    return recordingArgument(() => applyPipes.apply(this, given));
   };
 }
 

@@ -1,7 +1,17 @@
 // The outcome of a delivery is that of its whole pipeline. Runs with several versions of Nest.
 import 'reflect-metadata';
 import { AsyncResource } from 'node:async_hooks';
-import { Controller, ForbiddenException, Injectable, Logger, Module, Scope } from '@nestjs/common';
+import {
+  Bind,
+  Controller,
+  createParamDecorator,
+  ForbiddenException,
+  Injectable,
+  Logger,
+  Module,
+  Scope,
+  ServiceUnavailableException,
+} from '@nestjs/common';
 import { UseFilters, UseGuards, UseInterceptors, UsePipes } from '@nestjs/common';
 import type { CallHandler, ExceptionFilter, ExecutionContext, INestApplication } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
@@ -164,6 +174,7 @@ interface Failing {
   readonly guard?: () => boolean;
   readonly outer?: Intercept;
   readonly inner?: Intercept;
+  readonly parameter?: () => unknown;
   readonly pipe?: () => unknown;
   readonly wrapper?: Around;
   readonly method?: () => unknown;
@@ -174,6 +185,10 @@ const failures: [name: string, parts: Failing, end: string][] = [
   ['a guard denies', { guard: () => false }, 'guard denied'],
   ['a guard fails', { guard: fail }, 'threw'],
   ['a pipe fails', { pipe: fail }, 'validation failed'],
+  ['a parameter decorator fails', { parameter: fail }, 'validation failed'],
+  ['a parameter decorator fails later', { parameter: () => Promise.resolve().then(fail) }, 'validation failed'],
+  ['a parameter decorator reports an outage', { parameter: throwing(new ServiceUnavailableException()) }, 'threw'],
+  ['a parameter decorator asks for a retry', { parameter: throwing(busy) }, 'threw RetryException'],
   ['an interceptor forbids the call', { inner: throwing(forbidden) }, 'threw'],
   ['a decorator fails before the method', { wrapper: () => Promise.resolve().then(fail) }, 'threw'],
   ['a decorator forbids the call', { wrapper: throwing(forbidden) }, 'threw'],
@@ -295,17 +310,21 @@ describe.each<Place>([
     expect(rows.map(({ name }, index) => `${name}: ${fates[index]}`)).toEqual(rows.map(({ name, fate }) => `${name}: ${fate}`));
   });
 
-  it.each(['above', 'below'])("blames only the part that has failed, with a wrapping decorator %s the listener's", async (position) => {
+  it.each(['above', 'below'])("blames only the part that has failed, with other decorators %s the listener's", async (position) => {
     const partsOf = (payload: unknown) => failures[Number(payload)]?.[1] ?? fail();
     const interceptor = (part: 'outer' | 'inner') => ({
       intercept: (host: ExecutionContext, next: CallHandler) => partsOf(host.getArgByIndex(0))[part]?.(next) ?? next.handle(),
     });
     const wrap = wrapping((call, payload) => partsOf(payload).wrapper?.(call, payload) ?? call());
+    const Checked = createParamDecorator((_, host: ExecutionContext) => {
+      const payload: unknown = host.getArgByIndex(0);
+      return partsOf(payload).parameter?.() ?? payload;
+    });
     const declare: Declare =
       (options) =>
       (...target) => {
-        const both = [place.declare(options), wrap];
-        for (const decorate of position === 'above' ? both : both.reverse()) void decorate(...target);
+        const all = [place.declare(options), wrap, Bind(Checked())];
+        for (const decorate of position === 'above' ? all : all.reverse()) void decorate(...target);
       };
     const enhancers = [
       UseGuards({ canActivate: (host: ExecutionContext) => partsOf(host.getArgByIndex(0)).guard?.() ?? true }),
@@ -317,6 +336,13 @@ describe.each<Place>([
     ];
     const reports = await reportsOf({ ...place, declare }, enhancers, (index) => partsOf(index).method?.(), failures.length);
     expect(failures.map(([name], index) => `${name}: ${reports[index]?.end}`)).toEqual(failures.map(([name, , end]) => `${name}: ${end}`));
+  });
+
+  it('takes the error of a parameter decorator for a failed validation, also without a pipe', async () => {
+    const checks = [fail, () => Promise.resolve().then(fail), () => Promise.resolve(1)];
+    const Checked = createParamDecorator((_, host: ExecutionContext) => checks[Number(host.getArgByIndex(0))]?.());
+    const reports = await reportsOf(place, [Bind(Checked())], fail, checks.length);
+    expect(reports.map((report) => report?.end)).toEqual(['validation failed', 'validation failed', 'threw']);
   });
 
   const envelope = (next: CallHandler) => next.handle().pipe(map((data: unknown) => ({ data })));
