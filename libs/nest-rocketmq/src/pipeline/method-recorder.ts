@@ -9,6 +9,7 @@ import { currentDelivery, inDelivery } from '../listener/delivery-scope.js';
 import { markIfGenerator } from '../listener/listener-warnings.js';
 import { isTestDouble } from '../listener/listener.metadata.js';
 import { warnAboutMissingModule } from '../listener/missing-module.js';
+import { offerModules } from '../listener/processing-hooks.js';
 import { noteRefusal, whenStream } from './delivery-end.js';
 import { recordParameterDecorators } from './parameter-recorder.js';
 import { serialized } from './serial-calls.js';
@@ -73,11 +74,13 @@ export class MethodRecorder implements NestInterceptor {
 
   constructor(@Optional() @Inject(ModulesContainer) private readonly modules?: ModulesContainer) {}
 
-  /** Nest creates this interceptor in every module that has a listener, even if RocketMQModule was forgotten. The first instance reports that. */
+  /** Nest creates this interceptor in every module that has a listener, even without RocketMQModule. The first instance stands in for it. */
   onApplicationBootstrap(): void {
     if (!(this.modules instanceof ModulesContainer)) return;
     const [first] = [...this.modules.values()].flatMap(({ injectables }) => injectables.get(MethodRecorder) ?? []);
-    if (isSameObject(first?.instance, this)) warnAboutMissingModule(this.modules);
+    if (!isSameObject(first?.instance, this)) return;
+    warnAboutMissingModule(this.modules);
+    offerModules(this.modules);
   }
 }
 
