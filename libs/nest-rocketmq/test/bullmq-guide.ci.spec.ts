@@ -1,20 +1,38 @@
 import 'reflect-metadata';
 import { Injectable, Logger, type LoggerService, type ModuleMetadata } from '@nestjs/common';
-import { ScheduleModule, SchedulerRegistry } from '@nestjs/schedule';
 import { Test, type TestingModule } from '@nestjs/testing';
-import { eventually } from 'rocketmq-core/testing';
-import { RocketMQDeadLetters, RocketMQTemplate } from '../src/index.js';
-import { Reject, RocketMQListener } from '../src/index.js';
+import { Idempotent, Reject, RocketMQConnection, RocketMQDeadLetters, RocketMQListener } from '../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from '../testing/index.js';
 import { getQueueToken, InjectQueue, Queue, RocketMQQueueModule } from './recipes/bullmq-queue.js';
 import { Arrivals } from './listening.js';
-import { Invoices } from './recipes/bullmq-job-ids.js';
-import { Mailer, MailProcessor, Mails } from './recipes/bullmq-processor.js';
-import { Reports } from './recipes/periodic-job.js';
+import { CurrentJob, jobId, type Job } from './recipes/bullmq-job.js';
+import { Mailer, MailProcessor } from './recipes/bullmq-processor.js';
 
 @Injectable()
 class Billing {
-  constructor(@InjectQueue('invoices') readonly queue: Queue<{ orderId: string }>) {}
+  constructor(@InjectQueue('invoices') readonly queue: Queue<{ orderId: string }, void, 'write'>) {}
+}
+
+@Injectable()
+class Invoices {
+  readonly written: string[] = [];
+
+  @Idempotent({ key: (_, context) => jobId(context) })
+  @RocketMQListener({ topic: 'invoices', group: 'invoices', consumeFrom: 'first' })
+  process(@CurrentJob() job: Job<{ orderId: string }, void, 'write'>) {
+    this.written.push(`${job.id} for order ${job.data.orderId}`);
+  }
+}
+
+/** Records the jobs of the queue `mail`, whatever their names are. */
+@Injectable()
+class AnyMail {
+  readonly jobs = new Arrivals<Job>();
+
+  @RocketMQListener({ topic: 'mail', group: 'mail', consumeFrom: 'first', loadBalancing: 'message', concurrency: 1, maxReconsumeTimes: 2 })
+  process(@CurrentJob() job: Job) {
+    this.jobs.add(job);
+  }
 }
 
 // recipes.spec.ts checks that the pages in docs/recipes show these files.
@@ -29,7 +47,7 @@ describe('the guide for BullMQ users', () => {
   });
 
   beforeEach(async () => {
-    testing = await RocketMQTesting.start({ topics: ['mail', 'invoices', 'reports'], broker: { recallMessageEnable: true } });
+    testing = await RocketMQTesting.start({ topics: ['mail', 'invoices'], broker: { recallMessageEnable: true } });
     [apps, jobLog, queueWarnings] = [[], [], []];
   });
 
@@ -49,60 +67,96 @@ describe('the guide for BullMQ users', () => {
     return app.init();
   }
 
-  const startMails = (send: Mailer['send']) =>
-    start({
-      imports: [RocketMQTestingModule.forRoot({ testing })],
-      providers: [MailProcessor, Mails, { provide: Mailer, useValue: { send } }],
-    });
+  async function startQueue(providers: ModuleMetadata['providers'] = [], options: object = {}) {
+    const imports = [RocketMQTestingModule.forRoot({ testing }), RocketMQQueueModule.registerQueue({ name: 'mail', ...options })];
+    const app = await start({ imports, providers });
+    return { app, queue: app.get<Queue>(getQueueToken('mail')) };
+  }
+
+  const startMails = (welcome: Mailer['welcome']) => startQueue([MailProcessor, { provide: Mailer, useValue: { welcome } }]);
 
   it('retries a job with exponential backoff, and gives up after its attempts', async () => {
     const calls = new Arrivals<string>();
-    const app = await startMails((template, to) => {
-      calls.add(`${template} ${to}`);
+    const { queue } = await startMails((to) => {
+      calls.add(to);
       return Promise.reject(new Error('the mail server is busy'));
     });
-    await app.get(Mails).welcome('ada@example.org');
+    await queue.add('welcome', { to: 'ada@example.org' });
     for (const [index, backoffMs] of [2000, 4000].entries()) {
       await calls.atLeast(index + 1);
       await testing.drain();
       await testing.advance(backoffMs + 2000);
     }
     await testing.waitFor('%DLQ%mail');
-    expect(calls.items).toEqual(Array(3).fill('welcome ada@example.org'));
-    expect(jobLog).toEqual(['attempt 1 of 3', 'attempt 2 of 3', 'attempt 3 of 3']);
+    expect(calls.items).toEqual(Array(3).fill('ada@example.org'));
+    expect(jobLog).toEqual(['welcome, attempt 1', 'welcome, attempt 2', 'welcome, attempt 3']);
   });
 
   it('does not retry after an UnrecoverableError', async () => {
-    const app = await startMails(() => Promise.resolve());
-    const { messageId } = await app.get(RocketMQTemplate).send('mail', { to: 'nobody' }, { tag: 'mail.welcome' });
+    const { app, queue } = await startMails(() => Promise.resolve());
+    await queue.add('welcome', {});
     await testing.waitFor('%DLQ%mail');
     const { letters } = await app.get(RocketMQDeadLetters).peek('mail');
-    expect(letters).toMatchObject([{ tag: 'mail.welcome', failures: 1, reason: `threw: job ${messageId} has no address` }]);
+    expect(letters).toMatchObject([{ tag: 'welcome', failures: 1, reason: 'threw: no address' }]);
   });
 
-  it('delays a job, and removes one that still waits', async () => {
+  it('delays a job, and recalls one that still waits', async () => {
     const sent = new Arrivals<string>();
-    const mails = (await startMails((template, to) => Promise.resolve(sent.add(`${template} ${to}`)))).get(Mails);
-    await mails.cancel((await mails.remind('bob@example.org')) ?? '');
-    await mails.remind('ada@example.org');
+    const { queue } = await startMails((to) => Promise.resolve(sent.add(to)));
+    const { recallHandle = '' } = await queue.add('welcome', { to: 'bob@example.org' }, { delay: 60_000 });
+    await queue.recall(recallHandle);
+    await queue.add('welcome', { to: 'ada@example.org' }, { delay: 60_000 });
     await testing.drain();
     expect(sent.items).toEqual([]);
     await testing.advance(62_000);
     await sent.atLeast(1);
     await testing.drain();
-    expect(sent.items).toEqual(['reminder ada@example.org']);
+    expect(sent.items).toEqual(['ada@example.org']);
+    expect(queueWarnings).toEqual([]);
   });
 
-  it('runs a job id once', async () => {
-    const app = await start({ imports: [RocketMQTestingModule.forRoot({ testing, standInDatabase: true })], providers: [Invoices] });
-    const invoices = app.get(Invoices);
-    for (const orderId of ['7', '7', '8']) await invoices.request(orderId);
+  it('keeps a job for longer than its attempts last, until its name is deployed', async () => {
+    const old = await startMails(() => Promise.resolve());
+    await old.queue.add('mail.reminder', { to: 'ada@example.org' });
+    for (let round = 0; round < 4; round += 1) {
+      await testing.drain();
+      await testing.advance(62_000);
+    }
     await testing.drain();
-    expect(await testing.published('invoices')).toHaveLength(3);
-    expect(invoices.written.sort()).toEqual(['invoice-7 for order 7', 'invoice-8 for order 8']);
+    await apps.pop()?.close();
+    const { jobs } = (await startQueue([AnyMail])).app.get(AnyMail);
+    await testing.advance(62_000);
+    await jobs.atLeast(1);
+    await testing.drain();
+    expect(jobs.items).toMatchObject([{ name: 'mail.reminder', data: { to: 'ada@example.org' }, attemptsMade: 0, opts: { attempts: 3 } }]);
   });
 
-  it('keeps the calls to queue.add, with job ids that contain spaces and with computed delays', async () => {
+  it('runs the jobs with lower priority numbers first', async () => {
+    const { app, queue } = await startQueue();
+    const { topics } = (await app.get(RocketMQConnection).start()).admin();
+    await topics.createOrUpdate({
+      topic: 'mail',
+      readQueueNums: 8,
+      writeQueueNums: 8,
+      attributes: new Map([['+message.type', 'PRIORITY']]),
+    });
+    for (const priority of [3, 1000, 1, 6, 0]) await queue.add('welcome', priority, { priority });
+    const { jobs } = (await startQueue([AnyMail])).app.get(AnyMail);
+    await jobs.atLeast(5);
+    expect(jobs.items.map(({ data }): unknown => data)).toEqual([0, 1, 3, 6, 1000]);
+    expect(queueWarnings).toEqual([]);
+  });
+
+  it('warns once about each option that it ignores', async () => {
+    const { queue } = await startQueue([], { prefix: 'shop', defaultJobOptions: { removeOnComplete: true } });
+    const options = { jobId: 'a', deduplication: { id: 'a' }, attempts: 3, lifo: undefined, delay: 1000, priority: 1 };
+    await queue.add('welcome', {}, options);
+    await queue.add('welcome', {}, options);
+    const named = queueWarnings.map((text) => text.split(' ')[0]);
+    expect(named).toEqual(['prefix', 'removeOnComplete', 'jobId', 'deduplication', 'attempts', 'priority']);
+  });
+
+  it('runs a job id once, even if it contains spaces, and accepts computed delays', async () => {
     const app = await start({
       imports: [RocketMQTestingModule.forRoot({ testing, standInDatabase: true }), RocketMQQueueModule.registerQueue({ name: 'invoices' })],
       providers: [Invoices, Billing],
@@ -115,7 +169,6 @@ describe('the guide for BullMQ users', () => {
     await testing.drain();
     expect(job.id).toBe('invoice 7');
     expect(written.sort()).toEqual(['invoice 7 for order 7', 'invoice 8 for order 8']);
-    expect(queueWarnings).toEqual([expect.stringContaining('set maxReconsumeTimes')]);
 
     await testing.advance(62_000);
     await testing.drain();
@@ -139,25 +192,5 @@ describe('the guide for BullMQ users', () => {
     await testing.waitFor('%DLQ%exports');
     await testing.drain();
     expect(await queue.getJobCounts()).toEqual({ waiting: 0, failed: 1 });
-  });
-
-  it('runs a scheduled job once, although every replica sends it', async () => {
-    // Stand-in databases share no keys, so only one of the replicas consumes.
-    const replica = (options: { listeners?: false }) =>
-      start({
-        imports: [RocketMQTestingModule.forRoot({ testing, standInDatabase: true, options }), ScheduleModule.forRoot()],
-        providers: [Reports],
-      });
-    const [consuming, other] = [await replica({}), await replica({ listeners: false })];
-    for (const app of [consuming, other]) await app.get(SchedulerRegistry).getCronJob('daily-report').fireOnTick();
-    await eventually(
-      'two messages',
-      () => testing.published('reports'),
-      ({ length }) => length >= 2,
-    );
-    await testing.drain();
-    // The two sends may fall on both sides of midnight.
-    const days = (await testing.published('reports')).map(({ payload }) => (payload as { day: string }).day);
-    expect(consuming.get(Reports).written.sort()).toEqual([...new Set(days)].sort());
   });
 });

@@ -7,9 +7,9 @@ import {
 import type { RocketMQContext } from 'nest-rocketmq';
 
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- as in BullMQ
-export interface Job<Data = any> {
+export interface Job<Data = any, _Result = unknown, Name = string> {
   readonly id?: string;
-  readonly name: string;
+  readonly name: Name;
   readonly data: Data;
   readonly attemptsMade: number;
   readonly opts: { readonly attempts?: number };

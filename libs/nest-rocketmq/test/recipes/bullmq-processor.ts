@@ -1,15 +1,19 @@
 import { Injectable } from '@nestjs/common';
-import { RocketMQListener, RocketMQTemplate } from 'nest-rocketmq';
+import { RocketMQListener } from 'nest-rocketmq';
 import { CurrentJob, UnrecoverableError, type Job } from './bullmq-job.js';
+import { InjectQueue, Queue } from './bullmq-queue.js';
 
 export abstract class Mailer {
-  abstract send(template: string, to: string): Promise<void>;
+  abstract welcome(to: string): Promise<void>;
 }
 
 // @Processor('mail', { concurrency: 5 }), extends WorkerHost
 @Injectable()
 export class MailProcessor {
-  constructor(private readonly mailer: Mailer) {}
+  constructor(
+    private readonly mailer: Mailer,
+    @InjectQueue('mail') private readonly queue: Queue,
+  ) {}
 
   @RocketMQListener({
     topic: 'mail',
@@ -24,37 +28,15 @@ export class MailProcessor {
       rejectOn: [UnrecoverableError],
     },
   })
-  async process(@CurrentJob() job: Job<{ to: string }>) {
-    if (!job.data.to.includes('@'))
-      throw new UnrecoverableError(`job ${job.id} has no address`);
-    await job.log(`attempt ${job.attemptsMade + 1} of ${job.opts.attempts}`);
-    await this.mailer.send(job.name, job.data.to);
-    await job.updateProgress(100);
-  }
-}
-
-@Injectable()
-export class Mails {
-  // @InjectQueue('mail') queue: Queue
-  constructor(private readonly template: RocketMQTemplate) {}
-
-  // queue.add('welcome', { to })
-  async welcome(to: string) {
-    await this.template.send('mail', { to }, { tag: 'welcome' });
-  }
-
-  // queue.add('reminder', { to }, { delay: 60_000 })
-  async remind(to: string) {
-    const { recallHandle } = await this.template.send(
-      'mail',
-      { to },
-      { tag: 'reminder', delayMs: 60_000 },
-    );
-    return recallHandle;
-  }
-
-  // queue.remove(jobId)
-  async cancel(recallHandle: string) {
-    await this.template.recall('mail', recallHandle);
+  async process(@CurrentJob() job: Job<{ to: string }, void, string>) {
+    await job.log(`${job.name}, attempt ${job.attemptsMade + 1}`);
+    switch (job.name) {
+      case 'welcome':
+        if (!job.data.to) throw new UnrecoverableError('no address');
+        return this.mailer.welcome(job.data.to);
+      default:
+        // Keeps the job until a release that knows its name is deployed.
+        await this.queue.add(job.name, job.data, { delay: 60_000 });
+    }
   }
 }

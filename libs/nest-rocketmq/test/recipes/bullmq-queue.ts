@@ -5,49 +5,58 @@ import { RocketMQConnection, RocketMQTemplate } from 'nest-rocketmq';
 export interface JobsOptions {
   readonly jobId?: string;
   readonly delay?: number;
-  /** Has no effect. Set `maxReconsumeTimes` on the listener. */
-  readonly attempts?: number;
-  /** Has no effect. Set `retry.backoff` on the listener. */
-  readonly backoff?: unknown;
-  /** Has no effect, because the broker deletes messages by age. */
-  readonly removeOnComplete?: unknown;
-  /** Has no effect, because the broker deletes messages by age. */
-  readonly removeOnFail?: unknown;
+  readonly priority?: number;
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- as in BullMQ
+  readonly [ignored: string]: any;
 }
 
-/**
- * Replaces BullMQ's `Queue` for code that adds and counts jobs. The name of the
- * queue is the topic and the consumer group.
- */
-export class Queue<Data = unknown> {
-  private warned = false;
+interface QueueOptions {
+  readonly name: string;
+  readonly defaultJobOptions?: JobsOptions;
+  readonly [ignored: string]: unknown;
+}
+
+/** The name of the queue is the topic and the consumer group. */
+export class Queue<
+  Data = unknown,
+  _Result = unknown,
+  Name extends string = string,
+> {
+  readonly name: string;
+  private readonly defaults?: JobsOptions;
+  // Add 'jobId' here when your listeners skip duplicates.
+  private readonly warned = new Set<string>();
 
   constructor(
     private readonly template: RocketMQTemplate,
     private readonly connection: RocketMQConnection,
-    readonly name: string,
-  ) {}
-
-  async add(
-    name: string,
-    data: Data,
-    { jobId, delay = 0, attempts, backoff }: JobsOptions = {},
+    { name, defaultJobOptions, ...ignored }: QueueOptions,
   ) {
-    if (!this.warned && (attempts ?? backoff) !== undefined) {
-      this.warned = true;
-      new Logger(`Queue ${this.name}`).warn(
-        `the attempts and backoff of the job ${name} are ignored; ` +
-          'set maxReconsumeTimes and retry on its listener',
-      );
-    }
-    // A delay that is computed from a date can be negative or fractional.
-    const delayMs = delay > 0 ? Math.ceil(delay) : undefined;
-    const { messageId } = await this.template.send(this.name, data, {
-      tag: name,
-      keys: jobId,
-      delayMs,
-    });
-    return { id: jobId ?? messageId, name, data };
+    this.name = name;
+    this.defaults = defaultJobOptions;
+    this.warnAbout(ignored);
+  }
+
+  async add(name: Name, data: Data, options?: JobsOptions) {
+    const all: JobsOptions = { ...this.defaults, ...options };
+    const { delay = 0, priority, ...ignored } = all;
+    this.warnAbout(delay > 0 ? { ...ignored, priority } : ignored);
+    const { messageId, recallHandle } = await this.template.send(
+      this.name,
+      data,
+      {
+        tag: name,
+        keys: all.jobId,
+        ...(delay > 0
+          ? { delayMs: Math.ceil(delay) }
+          : priority !== undefined && { priority: Math.max(0, 7 - priority) }),
+      },
+    );
+    return { id: all.jobId ?? messageId, name, data, recallHandle };
+  }
+
+  async recall(recallHandle: string) {
+    await this.template.recall(this.name, recallHandle);
   }
 
   /** `waiting` is the group's lag, which omits jobs that are not due yet. */
@@ -57,23 +66,27 @@ export class Queue<Data = unknown> {
     const [letters] = await client.deadLetters().list([this.name]);
     return { waiting, failed: letters?.pending ?? 0 };
   }
+
+  private warnAbout(ignored: object) {
+    for (const [option, value] of Object.entries(ignored)) {
+      if (value === undefined || this.warned.has(option)) continue;
+      this.warned.add(option);
+      Logger.warn(`${option} is ignored`, `Queue ${this.name}`);
+    }
+  }
 }
 
 export const getQueueToken = (name: string) => `Queue ${name}`;
 
 export const InjectQueue = (name: string) => Inject(getQueueToken(name));
 
-/**
- * `RocketMQQueueModule.registerQueue({ name })` replaces
- * `BullModule.registerQueue({ name })`.
- */
 @Module({})
 export class RocketMQQueueModule {
-  static registerQueue({ name }: { name: string }): DynamicModule {
-    const provide = getQueueToken(name);
+  static registerQueue(options: QueueOptions): DynamicModule {
+    const provide = getQueueToken(options.name);
     const inject = [RocketMQTemplate, RocketMQConnection];
     const useFactory = (...parts: [RocketMQTemplate, RocketMQConnection]) =>
-      new Queue(...parts, name);
+      new Queue(...parts, options);
     return {
       module: RocketMQQueueModule,
       providers: [{ provide, inject, useFactory }],

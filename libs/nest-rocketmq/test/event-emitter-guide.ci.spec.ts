@@ -1,0 +1,112 @@
+import 'reflect-metadata';
+import { Injectable, Logger, type Type } from '@nestjs/common';
+import { Test, type TestingModule } from '@nestjs/testing';
+import { RocketMQDatabase } from '../src/index.js';
+import { RocketMQTesting, RocketMQTestingModule } from '../testing/index.js';
+import { Arrivals } from './listening.js';
+import { EventEmitter2, OnEvent } from './recipes/events.js';
+
+@Injectable()
+class Audit {
+  readonly events = new Arrivals<unknown>();
+
+  @OnEvent('*', 'audit')
+  record(event: unknown) {
+    this.events.add(event);
+  }
+}
+
+@Injectable()
+class Mails {
+  readonly attempts = new Arrivals<unknown>();
+
+  @OnEvent(['order.created', 'order.paid'], 'mails')
+  send(event: unknown) {
+    this.attempts.add(event);
+    if (this.attempts.items.length === 1) throw new Error('the mail server is busy');
+  }
+}
+
+describe('the guide for users of @nestjs/event-emitter', () => {
+  let testing: RocketMQTesting;
+  let apps: TestingModule[];
+  let errors: Arrivals<string>;
+
+  beforeEach(async () => {
+    Logger.overrideLogger(false);
+    testing = await RocketMQTesting.start({ topics: ['events'] });
+    [apps, errors] = [[], new Arrivals()];
+  });
+
+  afterEach(async () => {
+    for (const app of apps) await app.close();
+    await testing.stop();
+  });
+
+  async function start(...listeners: Type[]) {
+    const imports = [RocketMQTestingModule.forRoot({ testing, standInDatabase: true, options: { defaults: '0.6' } })];
+    const ignore = () => undefined;
+    const app = await Test.createTestingModule({ imports, providers: [EventEmitter2, ...listeners] })
+      .setLogger({ log: ignore, warn: ignore, error: (text: string) => errors.add(text) })
+      .compile();
+    apps.push(await app.init());
+    return { app, emitter: app.get(EventEmitter2) };
+  }
+
+  it('restores dates, leaves strings alone, and accepts an event without a payload', async () => {
+    const { app, emitter } = await start(Audit);
+    const { events } = app.get(Audit);
+    const event = { at: new Date(5000), text: new Date(5000).toISOString(), items: [{ at: new Date(0) }, null] };
+    emitter.emit('order.created', event);
+    await events.atLeast(1);
+    emitter.emit('cache.cleared');
+    await events.atLeast(2);
+    expect(events.items).toEqual([event, null]);
+  });
+
+  it('retries a failed listener without repeating the others', async () => {
+    const { app, emitter } = await start(Audit, Mails);
+    await emitter.emitAsync('order.paid', 1);
+    await emitter.emitAsync('user.created', 2);
+    await testing.drain();
+    await testing.advance(12_000);
+    await app.get(Mails).attempts.atLeast(2);
+    await testing.drain();
+    expect(app.get(Mails).attempts.items).toEqual([1, 1]);
+    expect(app.get(Audit).events.items.toSorted()).toEqual([1, 2]);
+  });
+
+  it('keeps an event for a listener that is deployed later', async () => {
+    await (await start(Mails)).emitter.emitAsync('user.created', 1);
+    await testing.drain();
+    const { events } = (await start(Mails, Audit)).app.get(Audit);
+    await events.atLeast(1);
+    expect(events.items).toEqual([1]);
+  });
+
+  it('emits an event only if its transaction commits', async () => {
+    const { app, emitter } = await start(Audit);
+    const database = app.get(RocketMQDatabase);
+    const rolledBack = database.transaction(() => {
+      emitter.emit('order.created', 1);
+      return Promise.reject(new Error('out of stock'));
+    });
+    await expect(rolledBack).rejects.toThrow('out of stock');
+    await database.transaction(() => Promise.resolve(emitter.emit('order.created', 2)));
+    await app.get(Audit).events.atLeast(1);
+    await testing.drain();
+    expect(app.get(Audit).events.items).toEqual([2]);
+  });
+
+  it('logs a failure of emit, and rejects a failed emitAsync', async () => {
+    const { emitter } = await start();
+    emitter.emit('order.created', 1n);
+    await errors.atLeast(1);
+    expect(errors.items).toEqual([expect.stringMatching(/^order\.created may be lost: .*BigInt/)]);
+    await expect(emitter.emitAsync('order.created', 1n)).rejects.toThrow('BigInt');
+  });
+
+  it('refuses a wildcard that no tag would match', () => {
+    expect(() => OnEvent('order.*', 'orders')).toThrow('list the events of order.* by name');
+  });
+});

@@ -1,0 +1,5 @@
+import 'reflect-metadata';
+import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
+import { describeTimers } from './timers.suite.js';
+
+describe('the recipe for timers on MySQL 8', () => describeTimers('mysql', () => MySql.start('mysql8')));
