@@ -1,7 +1,12 @@
 import 'reflect-metadata';
 import { Injectable, Logger, type Type } from '@nestjs/common';
 import { Test, type TestingModule } from '@nestjs/testing';
-import { RocketMQDatabase } from '../src/index.js';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { freeListenPort } from 'rocketmq-core/testing';
+import { EmbeddedRocketMQ } from '../src/embedded/index.js';
+import { RocketMQDatabase, RocketMQModule } from '../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from '../testing/index.js';
 import { Arrivals } from './listening.js';
 import { EventEmitter2, OnEvent } from './recipes/events.js';
@@ -96,6 +101,31 @@ describe('the guide for users of @nestjs/event-emitter', () => {
     await app.get(Audit).events.atLeast(1);
     await testing.drain();
     expect(app.get(Audit).events.items).toEqual([2]);
+  });
+
+  it('delivers an event that is emitted while the servers restart', async () => {
+    const options = {
+      dataDir: await mkdtemp(join(tmpdir(), 'events-')),
+      namesrvPort: await freeListenPort(),
+      brokerPort: await freeListenPort(),
+    };
+    let servers = await EmbeddedRocketMQ.start(options);
+    const { namesrvAddr } = servers;
+    const imports = [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr, ensureTopics: 'create', waitForBrokerMs: 60_000 })];
+    const app = await Test.createTestingModule({ imports, providers: [EventEmitter2, Audit] }).compile();
+    try {
+      app.useLogger(false);
+      await app.init();
+      await servers.onApplicationShutdown();
+      const emitted = app.get(EventEmitter2).emitAsync('user.created', 1);
+      servers = await EmbeddedRocketMQ.start(options);
+      await Promise.all([emitted, app.get(Audit).events.atLeast(1)]);
+      expect(app.get(Audit).events.items).toEqual([1]);
+    } finally {
+      await app.close();
+      await servers.onApplicationShutdown();
+      await rm(options.dataDir, { recursive: true });
+    }
   });
 
   it('logs a failure of emit, and rejects a failed emitAsync', async () => {

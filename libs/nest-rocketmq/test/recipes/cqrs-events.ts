@@ -97,6 +97,7 @@ class Shipping {
       useFactory: () => ({
         defaults: '0.6',
         namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876',
+        waitForBrokerMs: 60_000,
       }),
     }),
   ],

@@ -69,6 +69,7 @@ export class Mails {
       useFactory: () => ({
         defaults: '0.6',
         namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876',
+        waitForBrokerMs: 60_000,
         startup: 'background' as const,
         listeners: {
           digest: {

@@ -69,12 +69,16 @@ export class Payments {
 export const paymentsModule = (namesrvAddr: string) => {
   @Module({
     imports: [
-      RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr }),
+      RocketMQModule.forRoot({
+        defaults: '0.6',
+        namesrvAddr,
+        waitForBrokerMs: 60_000,
+      }),
       ClientsModule.register([
         {
           name: 'PAYMENTS',
           customClass: RocketMQClient,
-          options: { defaults: '0.6', namesrvAddr },
+          options: { defaults: '0.6', namesrvAddr, waitForBrokerMs: 60_000 },
         },
       ]),
     ],

@@ -61,6 +61,7 @@ export class Orders {
       useFactory: () => ({
         defaults: '0.6',
         namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876',
+        waitForBrokerMs: 60_000,
         producer: { group: 'orders', sendMsgTimeoutMs: 3000 },
         pull: { group: 'orders-pull' },
       }),

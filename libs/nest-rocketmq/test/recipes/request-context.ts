@@ -117,6 +117,7 @@ class Billing {
       useFactory: (cls: ClsService) => ({
         defaults: '0.6',
         namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876',
+        waitForBrokerMs: 60_000,
         sendInterceptors: [sendContext(cls)],
         observers: [listenerContext(cls)],
       }),
