@@ -20,6 +20,7 @@ import {
   type Logger,
   NodeFileSystem,
   type Random,
+  SerialQueue,
   silentLogger,
   SystemClock,
   SystemRandom,
@@ -32,9 +33,9 @@ import { addressOf, advertisedIp, resolvedHost, vipPortOf, type AdvertisedHost }
 import { settingsProblem } from './config/settings-problem.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
 import { type GatewayHost, gatewayHostOf } from './gateway-host.js';
-import { Parts } from './parts.js';
+import { Parts, type Runtime } from './parts.js';
 import { holdLoop } from './pulling/hold-loop.js';
-import { loadStoreId } from './registration/store-id.js';
+import { expectedRefusal, type Refusal, Succession, waitingSettings } from './registration/succession.js';
 import { requestPartsOf } from './request-parts.js';
 import { checkAddressee } from './requests/addressee.js';
 import { proxyRoutes } from './requests/proxy-port.js';
@@ -82,15 +83,22 @@ export type BrokerHealth =
 /** The start waits at most this long for the first registration. */
 const REGISTER_WAIT_MS = 3000;
 
+/** How long a promoted slave waits for clients and name servers when it changes its role. */
+const CHANGE_DEADLINE_MS = 200;
+
 const NO_AUTO_CREATION = { autoCreateTopicEnable: false, autoCreateSubscriptionGroup: false };
 
 /** A broker: starts its parts in order, and stops them in reverse order. */
 export class Broker {
-  private readonly parts: Parts;
-  private readonly stages: readonly Stage[];
+  /** A promoted slave that has to wait for its name replaces these with those of a slave, and later with those of a master again. */
+  private parts: Parts;
+  private readonly runtime: Runtime;
+  private readonly masterRole: BrokerConfig['brokerRole'];
+  private readonly changes = new SerialQueue();
+  private readonly failureListeners: ((reason: string) => void)[] = [];
+  private boundPort: number | undefined;
   private readonly started: Stage[] = [];
   private state: 'new' | 'starting' | 'running' | 'stopped' = 'new';
-  private starting: Promise<void> = Promise.resolve();
   private isRetired = false;
   private stopping: Promise<void> | undefined;
   private host: GatewayHost | undefined;
@@ -108,13 +116,10 @@ export class Broker {
         'refused',
         'enableControllerMode=true is not supported by the Broker class, which has a fixed role: use createBroker or Replica',
       );
-    this.parts = new Parts(
-      config,
-      { clock: upkeepClock(clock), files, logger, random, network, timerWheelSlots },
-      assignment,
-      savesLocks(config, options),
-    );
-    this.stages = this.stagesOf();
+    this.runtime = { clock: upkeepClock(clock), files, logger, random, network, timerWheelSlots };
+    this.masterRole = config.brokerRole;
+    this.boundPort = assignment?.boundPort;
+    this.parts = this.newParts(config);
   }
 
   /** `ip:port` for clients. @throws OperationFailed `unavailable` before the broker has started */
@@ -165,7 +170,7 @@ export class Broker {
   /** Whether the broker is up, its store is not suspect, and it is registered with a name server if it has any. */
   readiness(): BrokerHealth {
     const health = this.health();
-    const reason = this.parts.suspicion.problem ?? this.parts.registration.refusal;
+    const reason = this.parts.suspicion.problem ?? this.parts.succession?.reason ?? this.parts.registration.refusal;
     if (health.status === 'up' && reason !== undefined) return { status: 'down', reason };
     if (health.status === 'down' || this.parts.nameServers === undefined || this.parts.registration.registered) return health;
     return { status: 'down', reason: 'no name server has accepted the registration' };
@@ -191,12 +196,13 @@ export class Broker {
 
   /** Called when the store has failed and refuses all messages until the broker is started again. */
   onFailure(listener: (reason: string) => void): void {
+    this.failureListeners.push(listener);
     this.parts.store.onFailure(listener);
   }
 
   /** @throws OperationFailed `io` when the disk fails while the lag of the groups is read */
   metrics(): Promise<Metric[]> {
-    return this.parts.metrics();
+    return this.state === 'running' ? this.changes.drained().then(() => this.parts.metrics()) : this.parts.metrics();
   }
 
   /**
@@ -207,8 +213,7 @@ export class Broker {
   start(): Promise<void> {
     if (this.state !== 'new') throw new OperationFailed('refused', 'a broker can be started only once');
     this.state = 'starting';
-    this.starting = detached(() => this.run());
-    return this.starting;
+    return detached(() => this.changes.run(() => this.run()));
   }
 
   /**
@@ -218,7 +223,7 @@ export class Broker {
   stop(deadlineMs: number): Promise<void> {
     if (this.stopping === undefined) {
       const leftMs = countdown(this.parts.runtime.clock, deadlineMs);
-      this.stopping = this.starting.catch(() => undefined).then(() => this.unwind(leftMs));
+      this.stopping = this.changes.run(() => this.end(leftMs));
     }
     return this.stopping;
   }
@@ -226,20 +231,67 @@ export class Broker {
   private async run(): Promise<void> {
     try {
       refuseIncomplete(this.parts.runtime.files, this.parts.root);
-      for (const stage of this.stages) {
-        await stage.start();
-        this.started.push(stage);
-      }
+      await this.startParts();
       this.state = 'running';
       if (this.parts.registration.refusal === undefined) this.parts.role.registered?.();
     } catch (error) {
-      await this.unwind(() => 0);
+      await this.end(() => 0);
       throw error;
     }
   }
 
-  private async unwind(leftMs: () => number): Promise<void> {
+  private async startParts(): Promise<void> {
+    const { config, assignment } = this.parts;
+    await this.startStages(this.openingStages());
+    const refusal = isMaster(config) && assignment === undefined ? await expectedRefusal(this.parts) : undefined;
+    if (refusal === undefined) return this.startStages(this.servingStages());
+    await this.replaceParts(refusal);
+    return this.startParts();
+  }
+
+  private async startStages(stages: readonly Stage[]): Promise<void> {
+    for (const stage of stages) {
+      await stage.start();
+      this.started.push(stage);
+    }
+  }
+
+  /** @param refusal makes these the parts of a promoted slave that waits for its name */
+  private newParts(config: BrokerConfig, refusal?: Refusal): Parts {
+    const parts = new Parts(config, this.runtime, this.options.assignment, savesLocks(config, this.options));
+    parts.onEarlyPromotion = (reason) => this.changeRole(parts, { reason });
+    if (refusal !== undefined) parts.succession = new Succession(parts, refusal, () => this.changeRole(parts));
+    for (const listener of this.failureListeners) parts.store.onFailure(listener);
+    return parts;
+  }
+
+  /** @param refusal given for the change to a waiting slave, and omitted for the change back to a master */
+  private async replaceParts(refusal?: Refusal): Promise<void> {
+    const { config, address } = this.parts;
+    await this.unwind(countdown(this.runtime.clock, CHANGE_DEADLINE_MS));
+    const role = refusal === undefined ? { brokerRole: this.masterRole } : waitingSettings(this.options.config?.brokerId);
+    this.parts = this.newParts(brokerConfigOf({ ...config, ...role }), refusal);
+    if (this.host !== undefined) this.parts.address.set(address.identity);
+  }
+
+  /** Takes effect in the background, unless `from` has been replaced by then. */
+  private changeRole(from: Parts, refusal?: Refusal): void {
+    const change = async () => {
+      if (this.parts !== from || this.state !== 'running' || this.stopping !== undefined) return;
+      await this.replaceParts(refusal);
+      await this.run();
+    };
+    this.changes.run(change).catch((error: unknown) => {
+      for (const listener of this.failureListeners) listener(`the promoted slave failed to change its role: ${messageOf(error)}`);
+    });
+  }
+
+  private end(leftMs: () => number): Promise<void> {
     this.state = 'stopped';
+    return this.unwind(leftMs);
+  }
+
+  private async unwind(leftMs: () => number): Promise<void> {
     const { logger } = this.parts.runtime;
     for (let stage = this.started.pop(); stage !== undefined; stage = this.started.pop()) {
       try {
@@ -250,11 +302,11 @@ export class Broker {
     }
   }
 
-  private stagesOf(): Stage[] {
+  /** These write nothing to the commit log. */
+  private openingStages(): Stage[] {
     const { parts } = this;
-    const { config, store, tables, held, stats, rates, producers, consumers, locks } = parts;
+    const { config, store, tables } = parts;
     const { clock, logger } = parts.runtime;
-    const sampling = sampleLoop({ clock, logger, totals: () => store.figures(), rates, stats });
     const saving = new PersistLoop({
       name: 'consumer offsets',
       table: tables.offsets,
@@ -263,10 +315,6 @@ export class Broker {
       logger,
       periodMs: config.flushConsumerOffsetInterval,
     });
-    const { notifier, filtering } = parts;
-    const silence = idleLoop({ producers, consumers, notifier, locks, filters: filtering.filters, clock, logger, settings: config });
-    const members = new SavedParties({ ...parts.runtime, consumers, root: parts.root });
-    const holding = holdLoop(held, clock, logger);
     return [
       { name: 'store', start: () => store.open(), stop: () => store.close() },
       { name: 'tables', start: () => tables.start(), stop: () => tables.stop() },
@@ -276,6 +324,19 @@ export class Broker {
       { name: 'ordered POPs', start: () => parts.orderedPops.start(), stop: () => parts.orderedPops.stop() },
       { name: 'offset persistence', start: () => saving.start(), stop: () => saving.stop() },
       { name: 'name server requests', start: () => parts.nameServers?.startAnyway(), stop: () => this.closeCalls() },
+    ];
+  }
+
+  private servingStages(): Stage[] {
+    const { parts } = this;
+    const { config, store, held, stats, rates, producers, consumers, locks } = parts;
+    const { clock, logger } = parts.runtime;
+    const sampling = sampleLoop({ clock, logger, totals: () => store.figures(), rates, stats });
+    const { notifier, filtering } = parts;
+    const silence = idleLoop({ producers, consumers, notifier, locks, filters: filtering.filters, clock, logger, settings: config });
+    const members = new SavedParties({ ...parts.runtime, consumers, root: parts.root });
+    const holding = holdLoop(held, clock, logger);
+    return [
       { name: 'consumer group positions', start: () => this.takeOverPositions(), stop: () => undefined },
       ...parts.role.stages(),
       { name: 'retention', start: () => store.expireIfFull(), stop: () => store.stopRetention() },
@@ -301,14 +362,15 @@ export class Broker {
         // Half of the time, so that running requests can finish even if a name server does not answer.
         stop: (leftMs) => parts.registration.stop(leftMs / 2),
       },
+      { name: 'succession', start: () => parts.succession?.start(), stop: () => parts.succession?.stop() },
     ];
   }
 
   private async takeOverPositions(): Promise<void> {
-    const { config, positions, tables, runtime, displacement, assignment, root } = this.parts;
+    const { config, positions, tables, runtime, displacement, assignment, storeIdentity } = this.parts;
     if (isMaster(config)) displacement.load();
     // The members of a set with failover share one log, and cannot be renamed.
-    if (isMaster(config) && assignment === undefined) this.parts.storeId = await loadStoreId(root, runtime);
+    if (isMaster(config) && assignment === undefined) await storeIdentity.load();
     // The saver logs a failure. A broker with a full disk must still start, so that its messages can be consumed.
     if (isMaster(config) && positions.takeOver(runtime.clock.now())) await tables.offsetSaver.save().catch(() => undefined);
   }
@@ -323,7 +385,7 @@ export class Broker {
     const { config } = this.parts;
     const requestParts = requestPartsOf(this.parts);
     const routes = brokerRoutes(requestParts);
-    const main = this.newServer(routes, this.options.assignment?.boundPort ?? config.listenPort);
+    const main = this.newServer(routes, this.boundPort ?? config.listenPort);
     const vipPort = vipPortOf(config.listenPort);
     const server: Stage = {
       name: 'server',
@@ -331,6 +393,7 @@ export class Broker {
         // Resolved first, because every request needs the address.
         const named = { client: await resolvedHost(config.brokerIP1 || config.bindAddress), ha: await resolvedHost(config.brokerIP2) };
         const bound = await main.start();
+        this.boundPort = bound.port;
         this.listensAt(bound, named);
         this.host = gatewayHostOf(this.parts, main);
       },

@@ -5,7 +5,7 @@ import { type Logger, NodeFileSystem, SystemClock, SystemRandom } from '../runti
 import { storePaths } from '../store/index.js';
 import type { BrokerConfig } from './config/broker-config.js';
 import type { GatewayHost } from './gateway-host.js';
-import { nameServersOf } from './parts.js';
+import { nameServersOf } from './registration/name-servers-of.js';
 
 const userFileOf = (config: BrokerConfig, logger: Logger) =>
   new UserFile(config.authConfigPath || storePaths(config).root, new NodeFileSystem(), logger);

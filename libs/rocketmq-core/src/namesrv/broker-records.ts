@@ -4,8 +4,10 @@ import {
   AbsentBrokers,
   BROKER_RECORDS_NAMESPACE,
   BrokerRecord,
+  continuesStore,
   MASTER_ID,
   NO_QUEUES,
+  type StoreLineage,
   topicKind,
 } from '../protocol/index.js';
 import type { KvTable } from './tables/kv-table.js';
@@ -21,22 +23,27 @@ export class BrokerRecords {
   ) {}
 
   /** The record that a broker with a master should have now. A removed broker runs for a while, and counts again only if it is reopened. */
-  textOf(brokerName: string, storeId: string, writableTopics: readonly string[]): string {
+  textOf(brokerName: string, { storeId, starts }: StoreLineage, writableTopics: readonly string[]): string {
     const { routes, kv } = this;
     const broker = { brokerName, cluster: routes.clusterOf(brokerName) ?? '', address: routes.addressOf(brokerName, MASTER_ID) ?? '' };
     const wasRemoved = kv.get(BROKER_RECORDS_NAMESPACE, brokerName) === NO_QUEUES;
     if (wasRemoved && writableTopics.every((topic) => topicKind(topic, [broker]) !== 'normal')) return NO_QUEUES;
-    return BrokerRecord.encode({ ...broker, storeId, topics: routes.topicsOfBroker(brokerName).sort() }).toString();
+    return BrokerRecord.encode({
+      ...broker,
+      storeId,
+      starts: starts?.slice(0, 1),
+      topics: routes.topicsOfBroker(brokerName).sort(),
+    }).toString();
   }
 
   /**
-   * The stopped brokers whose store has just appeared under this name. Later it proves nothing, because a copy of a store has the same id, and
-   * its original may merely be restarting.
+   * The stopped brokers whose store has just appeared under this name. Later it proves nothing, because a copy of a store passes for its
+   * original until that has started again, and the original may merely be restarting.
    */
-  formerNames(brokerName: string, storeId: string): string[] {
+  formerNames(brokerName: string, store: StoreLineage): string[] {
     const recorded = this.recordOf(brokerName, this.kv.get(BROKER_RECORDS_NAMESPACE, brokerName) ?? NO_QUEUES);
-    if (storeId === '' || recorded?.storeId === storeId) return [];
-    return this.absent().flatMap((record) => (record.storeId === storeId ? record.brokerName : []));
+    if (store.storeId === '' || recorded?.storeId === store.storeId) return [];
+    return this.absent().flatMap((record) => (continuesStore(store, record) ? record.brokerName : []));
   }
 
   /** The ext field that lists the brokers without a master. @param topic leaves out the brokers that do not have it */

@@ -6,6 +6,7 @@ import {
   sameDataVersion,
   type TopicConfig,
   type TopicQueueMappingInfo,
+  type StoreLineage,
 } from '../protocol/index.js';
 import type { Clock, Logger } from '../runtime/index.js';
 import type { NamesrvConfig } from './config.js';
@@ -33,7 +34,7 @@ export interface Registration extends BrokerKey {
   readonly filterServers: readonly string[];
   readonly peerId: number;
   /** From the claim of a master. */
-  readonly storeId?: string;
+  readonly store?: StoreLineage;
 }
 
 export type RegistrationOutcome =
@@ -85,7 +86,7 @@ export class BrokerRegistry {
     const { haServerAddr, filterServers, peerId, heartbeatTimeoutMs = HEARTBEAT_TIMEOUT_MS } = registration;
     const row = { cluster, address, brokerName, brokerId, haServerAddr, dataVersion, filterServers, peerId, heartbeatTimeoutMs };
     live.put(row, clock.monotonic());
-    this.options.records?.changed(brokerName, registration.storeId);
+    this.options.records?.changed(brokerName, registration.store);
     if (first) logger.log('info', 'broker registered', { cluster, brokerName, brokerId, address, topics: topics.size });
     const isSmaller = Number.isFinite(smallestBefore) && brokerId < smallestBefore;
     if (isSmaller) this.tell({ brokerName, addresses: routes.addressesOf(brokerName), haServerAddr });

@@ -1,4 +1,12 @@
-import { decodeKVTable, FIRST_TERM, GetBrokerRuntimeInfo, MASTER_ID, type MasterClaim, nameTakenRemark } from '../protocol/index.js';
+import {
+  continuesStore,
+  decodeKVTable,
+  FIRST_TERM,
+  GetBrokerRuntimeInfo,
+  MASTER_ID,
+  type MasterClaim,
+  nameTakenRemark,
+} from '../protocol/index.js';
 import type { Peer, RemotingClient } from '../remoting/index.js';
 import type { Clock, Logger } from '../runtime/index.js';
 import type { BrokerRegistry, Registration, RegistrationOutcome } from './broker-registry.js';
@@ -63,7 +71,9 @@ export class MasterArbiter {
   }
 
   /** Apache's broker unregisters even if it was refused, and may have the address of the master. */
-  unregister(key: BrokerKey, brokerName: string, peer: Peer): void {
+  unregister(key: BrokerKey, brokerName: string, peer: Peer, claim?: MasterClaim): void {
+    const master = this.masters.get(brokerName);
+    if (master?.peer === peer && claim?.logEnd !== undefined) this.masters.set(brokerName, { ...master, logEnd: claim.logEnd });
     if (this.refusals.get(peer)?.has(brokerName) !== true) this.options.registry.unregister(key, brokerName);
   }
 
@@ -119,16 +129,16 @@ export class MasterArbiter {
   }
 
   private admit(registration: Registration, applicant: Master): Admission {
-    const outcome = this.options.registry.register({ ...registration, storeId: applicant.storeId });
+    const outcome = this.options.registry.register({ ...registration, store: applicant });
     if (outcome.kind !== 'registered') return outcome;
     const last = this.masters.get(applicant.brokerName) ?? applicant;
     const master = isSameProcess(last, applicant)
       ? { ...applicant, term: Math.max(applicant.term, last.term, FIRST_TERM), bootTimestamp: last.bootTimestamp }
       : { ...applicant, term: Math.max(applicant.term, last.term + 1) };
     // A master without an id is taken to have the last store, as it has after an upgrade, a rollback or a failover.
-    const storeId = master.storeId || last.storeId;
-    this.masters.set(master.brokerName, { ...master, storeId });
-    return { ...outcome, ...(master.hasClaim && { claim: master, hadOtherStore: last.storeId !== '' && last.storeId !== storeId }) };
+    const store = master.storeId === '' ? last : master;
+    this.masters.set(master.brokerName, { ...master, storeId: store.storeId, starts: store.starts, logEnd: store.logEnd });
+    return { ...outcome, ...(master.hasClaim && { claim: master, hadOtherStore: last.storeId !== '' && !continuesStore(store, last) }) };
   }
 
   private refuse({ cluster, address, brokerName, peer }: Master, holder: Master): Admission {

@@ -8,6 +8,7 @@ import {
   NO_QUEUES,
   parseOrderConf,
   printOrderConf,
+  type StoreLineage,
 } from '../protocol/index.js';
 import { type Clock, type Logger, Loop } from '../runtime/index.js';
 import { BrokerRecords } from './broker-records.js';
@@ -36,7 +37,7 @@ export class QueueRecords {
   private readonly parsed = new Map<string, { readonly text: string; readonly counts: ReadonlyMap<string, number> }>();
   private readonly loop: Loop;
   private readonly outdated = new Set<string>();
-  private readonly storeIds = new Map<string, string>();
+  private readonly stores = new Map<string, StoreLineage>();
   private isSaved = true;
 
   constructor(private readonly parts: QueueRecordParts) {
@@ -49,9 +50,9 @@ export class QueueRecords {
    * Call it after the routes have changed. A broker that is alone needs no record, because its keys have nowhere to move.
    * @param brokerName the only broker that is affected. Brokers register periodically, and each record costs a pass over all topics
    */
-  changed(brokerName?: string, storeId?: string): void {
+  changed(brokerName?: string, store?: StoreLineage): void {
     const { routes, kv } = this.parts;
-    if (brokerName !== undefined && storeId !== undefined) this.storeIds.set(brokerName, storeId);
+    if (brokerName !== undefined && store !== undefined) this.stores.set(brokerName, store);
     if (routes.brokerNames.length < 2 && kv.all(BROKER_QUEUES_NAMESPACE) === undefined) return;
     for (const name of routes.brokerNames)
       if (name === (brokerName ?? name) || kv.get(BROKER_QUEUES_NAMESPACE, name) === undefined) this.outdated.add(name);
@@ -67,10 +68,10 @@ export class QueueRecords {
       // Sorted, so that peers write the same text.
       const text = printOrderConf(counts.sort(([a], [b]) => (a < b ? -1 : 1))) || NO_QUEUES;
       const writableTopics = counts.map(([topic]) => topic);
-      const storeId = this.storeIds.get(brokerName) ?? '';
-      for (const formerName of this.brokers.formerNames(brokerName, storeId)) this.forget(formerName, brokerName);
+      const store = this.stores.get(brokerName) ?? { storeId: '' };
+      for (const formerName of this.brokers.formerNames(brokerName, store)) this.forget(formerName, brokerName);
       this.put(BROKER_QUEUES_NAMESPACE, brokerName, text);
-      this.put(BROKER_RECORDS_NAMESPACE, brokerName, this.brokers.textOf(brokerName, storeId, writableTopics));
+      this.put(BROKER_RECORDS_NAMESPACE, brokerName, this.brokers.textOf(brokerName, store, writableTopics));
     }
     this.outdated.clear();
   }
@@ -89,7 +90,10 @@ export class QueueRecords {
 
   private forget(formerName: string, brokerName: string): void {
     for (const namespace of [BROKER_QUEUES_NAMESPACE, BROKER_RECORDS_NAMESPACE]) this.put(namespace, formerName, NO_QUEUES);
-    this.parts.logger.log('info', 'broker renamed', { formerName, brokerName });
+    this.parts.logger.log('warn', 'broker renamed: sharding keys may move to other queues, where new messages can overtake their backlog', {
+      formerName,
+      brokerName,
+    });
   }
 
   private put(namespace: string, brokerName: string, text: string): void {

@@ -19,6 +19,7 @@ export const refusedFor = (host: string) => ({
 export let scheduler: Scheduler;
 export let network: MemoryNetwork;
 export let client: RemotingClient;
+export let nameServerWarnings: string[];
 export let restartNameServer: () => Promise<unknown>;
 
 export function processOn(host: string, files = new MemoryFileSystem()) {
@@ -28,7 +29,8 @@ export function processOn(host: string, files = new MemoryFileSystem()) {
 }
 
 async function startNameServer(host: string): Promise<SimulatedProcess> {
-  const runtime = processOn(host);
+  const logger: Logger = { log: (level, text) => void (level === 'warn' && nameServerWarnings.push(text)) };
+  const runtime = { ...processOn(host), logger };
   await scheduler.until(new NameServer({ ...runtime, config: { bindAddress: host, listenPort: 9876, allowAnonymous: true } }).start());
   return runtime.clock;
 }
@@ -63,6 +65,7 @@ export async function masters(): Promise<(string | undefined)[]> {
 /** Starts two name servers on a new simulated network. */
 export async function startNameServers(): Promise<void> {
   scheduler = new Scheduler();
+  nameServerWarnings = [];
   network = new MemoryNetwork(scheduler, new SeededRandom(1));
   client = new RemotingClient(processOn(CLIENT));
   await startNameServer(NS1);

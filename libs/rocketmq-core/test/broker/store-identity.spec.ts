@@ -1,6 +1,5 @@
-import { ClientInstance } from '../../src/client/index.js';
 import { ABSENT_BROKERS, AbsentBrokers, GetBrokerClusterInfo } from '../../src/protocol/index.js';
-import type { ByteStream, Network } from '../../src/remoting/index.js';
+import type { ByteStream } from '../../src/remoting/index.js';
 import { sleep } from '../../src/runtime/index.js';
 import { MemoryFileSystem } from '../../testing/memory-file-system.js';
 import {
@@ -10,48 +9,21 @@ import {
   client,
   limits,
   masters,
-  NAME_SERVERS,
+  nameServerWarnings,
   network,
   NS1,
   NS2,
-  processOn,
   refusedFor,
   restartNameServer,
   scheduler,
   startBroker,
   startNameServers,
 } from './named-brokers.js';
+import { consume, send, startClient } from './named-clients.js';
 
 beforeEach(startNameServers);
 
 describe('a master whose name was used by a broker with an empty store', () => {
-  async function startClient(streams: ByteStream[] = []): Promise<ClientInstance> {
-    const options = { namesrvAddr: NAME_SERVERS.join(';'), clientIP: CLIENT, pollNameServerIntervalMs: 1000 };
-    const runtime = processOn(CLIENT);
-    const dial: Network['dial'] = (...args) => runtime.network.dial(...args).then((stream) => (streams.push(stream), stream));
-    const instance = new ClientInstance({ ...runtime, network: { ...runtime.network, dial }, ...options });
-    await instance.start();
-    return instance;
-  }
-
-  async function send(prefix: string, length: number): Promise<string[]> {
-    const sender = await startClient();
-    await sender.admin().topics.createOrUpdate({ topic: 'T', readQueueNums: 1, writeQueueNums: 1 }, 'all');
-    const producer = sender.producer({ group: 'P' });
-    await producer.start();
-    const bodies = Array.from({ length }, (_, at) => `${prefix} ${at}`);
-    for (const body of bodies) await producer.send({ topic: 'T', body });
-    await sender.shutdown(1000);
-    return bodies;
-  }
-
-  async function consume(received: string[]): Promise<ClientInstance> {
-    const instance = await startClient();
-    const onMessage = ({ body }: { body: Buffer }) => void received.push(body.toString());
-    await instance.pushConsumer({ group: 'G', subscriptions: new Map([['T', '*']]), onMessage }).start();
-    return instance;
-  }
-
   it.each([
     ['at its old address', A, false],
     ['at a new address', '10.0.0.3', false],
@@ -211,6 +183,26 @@ describe('a stopped broker', () => {
     await scheduler.until(broker.stop(1000));
     await startBroker(A, { brokerName: 'renamed' }, isSameStore ? files : undefined);
     expect(await absentBrokers()).toEqual(absent);
+  });
+
+  it('is remembered if an older copy of its store starts under another name', async () => {
+    await startBroker(B, { brokerName: 'other' });
+    const { broker, files } = await startBroker(A);
+    await scheduler.until(broker.stop(1000));
+    const copy = files.picture('everything', network.random);
+    await scheduler.until((await startBroker(A, {}, files)).broker.stop(1000));
+    await startBroker(A, { brokerName: 'copy' }, copy);
+    expect(await absentBrokers()).toEqual(['b']);
+  });
+
+  it('is reported as renamed, with a warning about sharding keys, after starts that the name server has missed', async () => {
+    await startBroker(B, { brokerName: 'other' });
+    const { broker, files } = await startBroker(A);
+    await scheduler.until(broker.stop(1000));
+    await scheduler.until((await startBroker(A, { namesrvAddr: `${NS2}:9876` }, files)).broker.stop(1000));
+    await startBroker(A, { brokerName: 'renamed' }, files);
+    expect(await absentBrokers()).toEqual([]);
+    expect(nameServerWarnings).toContainEqual(expect.stringContaining('sharding keys may move'));
   });
 
   it('is remembered if a copy of its store was already running under another name', async () => {

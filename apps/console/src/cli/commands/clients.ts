@@ -10,6 +10,7 @@ import { expiredBacklogs } from './expired-backlogs.js';
 import { incompleteReplicas } from './incomplete-replicas.js';
 import { askBrokers, findRoute, groupOption, topicOption } from './lookups.js';
 import { dateOf, placeOf, sortedBy, sortedByName, sortedByQueue } from './rows.js';
+import { waitingSlaves } from './waiting-slaves.js';
 
 const consumerOptions = { consumerGroup: groupOption, brokerAddr: optional('b', address, 'query only this broker') };
 
@@ -118,7 +119,7 @@ async function problemRows(session: Session, group: string) {
 const problems = defineCommand({
   name: 'problems',
   summary:
-    'List the problems that running applications report through their consumers, expired backlogs, abandoned transactions and incomplete replicas',
+    'List the problems that running applications report through their consumers, expired backlogs, abandoned transactions, and incomplete or waiting replicas',
   options: { consumerGroup: optional('g', name, 'ask only the consumers of this group') },
   async run({ consumerGroup }, session) {
     const { catalog } = session.admin;
@@ -131,7 +132,7 @@ const problems = defineCommand({
       ...new Map(rows.flat().map((row) => [JSON.stringify(row), row])).values(),
       ...abandoned.map(({ kind, text }) => ({ kind, text })),
       ...(await expiredBacklogs(session, consumerGroup)),
-      ...(consumerGroup === undefined ? await incompleteReplicas(session) : []),
+      ...(consumerGroup === undefined ? [...(await incompleteReplicas(session)), ...(await waitingSlaves(session))] : []),
     ];
   },
 });

@@ -1,13 +1,7 @@
 import { deferred, OperationFailed } from '../../base/index.js';
 import {
-  decodeClusterInfo,
-  decodeKVTable,
   FIRST_TERM,
-  GetBrokerClusterInfo,
-  GetBrokerConfig,
-  GetBrokerRuntimeInfo,
   MASTER_CLAIM,
-  MASTER_ID,
   MasterClaim,
   NAME_REGAINED,
   NAME_TAKEN,
@@ -16,9 +10,11 @@ import {
   ResponseCode,
 } from '../../protocol/index.js';
 import type { Answer, CallOptions, RemotingClient } from '../../remoting/index.js';
-import { type Clock, type Logger, readPropertiesText, waitAtMost } from '../../runtime/index.js';
+import { type Clock, type Logger, waitAtMost } from '../../runtime/index.js';
 import type { BrokerIdentity } from '../config/listen-address.js';
 import type { Displacement } from './displacement.js';
+import { isRival, listingAt } from './name-listing.js';
+import type { StoreIdentity } from './store-identity.js';
 
 const PROBE_TIMEOUT_MS = 2000;
 /** The longest time by which a silent name server delays the first registration with another one. */
@@ -26,8 +22,9 @@ const OTHERS_WAIT_MS = 500;
 /** Apache's name server drops a silent broker after 120 seconds, and looks for such brokers at least every 10 seconds. */
 const EXPIRY_MS = 135_000;
 
-const awaitedNameRemark = (remark: string): string =>
-  `${remark.split(': ')[0]}: this promoted slave takes over when that master stops, but it no longer copies that master's messages`;
+export function logRefusal(logger: Logger, reason: string): void {
+  logger.log('error', 'this broker is out of service because another master has its name', { reason });
+}
 
 /** What a name server knows about the name. */
 interface Listing {
@@ -44,13 +41,14 @@ export interface NameClaimOptions {
   readonly addresses: () => readonly string[];
   readonly identity: () => BrokerIdentity;
   readonly bootTimestamp: number;
-  readonly store: () => Pick<MasterClaim, 'hasEpochs' | 'storeId'>;
+  readonly storeIdentity: StoreIdentity;
+  readonly hasEpochs: () => boolean;
   /** An elected master replaces its predecessor even while that one is alive. */
   readonly isElected: boolean;
   /** Whether this master with a fixed role was a slave until its start. */
   readonly isPromoted: () => boolean;
-  /** Called when a promoted slave gets the name after a refusal. */
-  readonly onTakeover: () => void;
+  /** Called if a promoted slave is refused before it has had the name. */
+  readonly onEarlyPromotion: (refusal: string) => void;
   readonly displacement: Displacement;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -58,7 +56,7 @@ export interface NameClaimOptions {
 
 /**
  * A master's claim to its name, which all its links share. One refusal ends the claim at every name server until the broker is restarted: a
- * duplicate that kept trying would take over while the original restarts. Only a promoted slave keeps trying, because it is meant to take over.
+ * duplicate that kept trying would take over while the original restarts. Only a promoted slave makes a new claim later; see `Succession`.
  */
 export class NameClaim {
   private term = 0;
@@ -73,13 +71,8 @@ export class NameClaim {
     return this.reason;
   }
 
-  /** Whether this promoted slave has been refused, and keeps trying. */
-  get isWaiting(): boolean {
-    return this.reason !== undefined && !this.wasAccepted && this.options.isPromoted();
-  }
-
   get hasEnded(): boolean {
-    return this.reason !== undefined && !this.isWaiting;
+    return this.reason !== undefined;
   }
 
   private get wasAccepted(): boolean {
@@ -89,8 +82,9 @@ export class NameClaim {
   /** The ext field of a registration. @throws OperationFailed `refused` once the claim has ended */
   field(): [string, string] {
     this.assertHeld();
-    const { bootTimestamp, store } = this.options;
-    return [MASTER_CLAIM, MasterClaim.encode({ bootTimestamp, ...store(), term: this.term }).toString()];
+    const { bootTimestamp, storeIdentity, hasEpochs } = this.options;
+    const claim = { bootTimestamp, ...storeIdentity.lineage, hasEpochs: hasEpochs(), term: this.term };
+    return [MASTER_CLAIM, MasterClaim.encode(claim).toString()];
   }
 
   /**
@@ -98,7 +92,7 @@ export class NameClaim {
    * @throws OperationFailed if `nameServer` does not respond, or if it is still unknown whether the name is free
    */
   async checkBefore(nameServer: string, limits: CallOptions): Promise<void> {
-    const { isElected, addresses, clock } = this.options;
+    const { isElected, addresses, clock, storeIdentity, bootTimestamp, identity } = this.options;
     if (isElected || this.wasAccepted) return;
     const listings: Listing[] = [];
     const check = async (address: string) => listings.push(await this.checkAt(address, limits));
@@ -108,10 +102,11 @@ export class NameClaim {
     const rival = listings.find((listing) => listing.rival !== undefined)?.rival;
     if (rival !== undefined) this.giveUp(rival);
     this.assertNoDoubt(listings);
+    // Not earlier, because starts that reach no name server would push those that name servers know out of the list.
+    await storeIdentity.recordStart(`${bootTimestamp}@${identity().address}`);
     // One name server decides first, preferably one that knows a master. Two new masters could otherwise each be refused by a different one.
     const [first] = listings.toSorted((a, b) => Number(b.hasMaster) - Number(a.hasMaster) || (a.nameServer < b.nameServer ? -1 : 1));
     if (first?.nameServer === nameServer) return;
-    if (this.isWaiting) throw new OperationFailed('refused', 'another name server decides first');
     await waitAtMost(clock, OTHERS_WAIT_MS, this.firstAnswer.promise);
   }
 
@@ -121,13 +116,10 @@ export class NameClaim {
     if (ext.has(NAME_TAKEN)) this.giveUp(remark);
     this.assertHeld();
     if (code !== ResponseCode.SUCCESS) return;
-    const { displacement, isElected, isPromoted, onTakeover } = this.options;
+    const { displacement, isElected, isPromoted } = this.options;
     // The members of a replica set share one commit log, so offsets stay valid after a failover or a promotion.
     displacement.accepted(ext.has(NAME_REGAINED) && !isElected && !isPromoted());
     this.term = Math.max(this.term, FIRST_TERM, MasterClaim.decode(ext.get(MASTER_CLAIM) ?? '{}').term);
-    if (this.reason === undefined) return;
-    this.reason = undefined;
-    onTakeover();
   }
 
   private assertHeld(): void {
@@ -146,12 +138,14 @@ export class NameClaim {
 
   /** The first reason stays. */
   private giveUp(remark: string): never {
-    const { addresses, client, displacement, logger } = this.options;
+    const { addresses, client, displacement, logger, isPromoted, onEarlyPromotion } = this.options;
     if (this.reason === undefined) {
       this.reason = remark;
-      if (this.isWaiting) this.reason = awaitedNameRemark(remark);
-      displacement.refused();
-      logger.log('error', 'this broker is out of service because another master has its name', { reason: this.reason });
+      if (isPromoted() && !this.wasAccepted) onEarlyPromotion(remark);
+      else {
+        displacement.refused();
+        logRefusal(logger, remark);
+      }
     }
     // Closing removes exactly this broker's registrations, including those under way. A request to unregister could remove the rival's.
     for (const address of addresses()) client.disconnect(address, this.reason);
@@ -160,29 +154,14 @@ export class NameClaim {
 
   private async checkAt(nameServer: string, limits: CallOptions): Promise<Listing> {
     const { brokerName, address: ownAddress } = this.options.identity();
-    const options = { ...limits, ext: new Map([[MASTER_CLAIM, 'true']]) };
-    const { code, body, ext } = await this.options.client.invoke(nameServer, GetBrokerClusterInfo, {}, options);
-    const set = code === ResponseCode.SUCCESS ? decodeClusterInfo(body).brokerAddrTable.get(brokerName) : undefined;
-    const address = set?.brokerAddrs.get(MASTER_ID);
-    const listing = { nameServer, hasMaster: address !== undefined };
+    const asker = { ...this.options, brokerName };
+    const { master, judgesClaims } = await listingAt(nameServer, asker, limits);
+    const listing = { nameServer, hasMaster: master !== undefined };
     // A name server that judges claims asks the master itself, whereas its address may lead to any broker by now.
-    if (set === undefined || address === undefined || address === ownAddress || ext.has(MASTER_CLAIM)) return listing;
-    const isRival = await this.isRival(address, { ...limits, timeoutMs: PROBE_TIMEOUT_MS }).catch(() => false);
-    if (isRival === false || this.wasAccepted) return listing;
-    const reason = nameTakenRemark(brokerName, { address, cluster: set.cluster });
-    return isRival === 'unknown' ? { ...listing, doubt: reason } : { ...listing, rival: reason };
-  }
-
-  /** The address of a dead master may now lead to a slave, to a broker with another name, or to this very process. */
-  private async isRival(address: string, limits: CallOptions): Promise<boolean | 'unknown'> {
-    const { client, identity, bootTimestamp } = this.options;
-    const config = await client.invoke(address, GetBrokerConfig, {}, limits);
-    // With access control, Apache 4.x rejects an unauthenticated request with SYSTEM_ERROR.
-    if (config.code !== ResponseCode.SUCCESS)
-      return config.code === ResponseCode.NO_PERMISSION || config.code === ResponseCode.SYSTEM_ERROR ? 'unknown' : false;
-    const settings = readPropertiesText(config.body?.toString() ?? '');
-    if (settings.get('brokerName') !== identity().brokerName || settings.get('brokerRole') === 'SLAVE') return false;
-    const { code, body } = await client.invoke(address, GetBrokerRuntimeInfo, {}, limits);
-    return code !== ResponseCode.SUCCESS || decodeKVTable(body).table.get('bootTimestamp') !== String(bootTimestamp);
+    if (master === undefined || master.address === ownAddress || judgesClaims) return listing;
+    const verdict = await isRival(master.address, asker, { ...limits, timeoutMs: PROBE_TIMEOUT_MS }).catch(() => false);
+    if (verdict === false || this.wasAccepted) return listing;
+    const reason = nameTakenRemark(brokerName, master);
+    return verdict === 'unknown' ? { ...listing, doubt: reason } : { ...listing, rival: reason };
   }
 }

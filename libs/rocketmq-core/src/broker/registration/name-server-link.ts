@@ -107,10 +107,12 @@ export class NameServerLink {
     for (const resolve of this.waiting) resolve();
     if (!this.registered) return;
     this.registered = false;
-    const { client, address, logger, settings } = this.options;
+    const { client, address, logger, settings, claim } = this.options;
     const { clusterName, brokerName, address: brokerAddr } = this.options.identity();
     const header = { clusterName, brokerName, brokerId: settings.brokerId, brokerAddr };
-    await client.invoke(address, UnregisterBroker, header, { timeoutMs: UNREGISTER_TIMEOUT_MS }).catch((error: unknown) => {
+    // The claim tells where the log ends.
+    const ext = new Map(claim?.hasEnded === false ? [claim.field()] : []);
+    await client.invoke(address, UnregisterBroker, header, { timeoutMs: UNREGISTER_TIMEOUT_MS, ext }).catch((error: unknown) => {
       logger.log('warn', 'failed to unregister from a name server', { nameServer: address, error: messageOf(error) });
     });
   }
@@ -151,7 +153,7 @@ export class NameServerLink {
       this.registered = false;
       // Logged once, not for each attempt. A refusal after an outage has a cause of its own.
       const failure = isOperationFailed(error) && error.reason === 'refused' ? 'refusal' : 'outage';
-      if (this.loggedFailure !== failure && !this.stopping.signal.aborted && claim?.isWaiting !== true)
+      if (this.loggedFailure !== failure && !this.stopping.signal.aborted)
         logger.log('warn', 'failed to register with a name server', { nameServer: address, error: messageOf(error) });
       this.loggedFailure = failure;
       this.retrySoon();

@@ -8,6 +8,7 @@ import type { SavedTables } from '../tables/saved-tables.js';
 import type { Displacement } from './displacement.js';
 import { NameClaim } from './name-claim.js';
 import { RegisterLoop, registrationBody } from './register-loop.js';
+import type { StoreIdentity } from './store-identity.js';
 
 interface RegistrationParts {
   readonly config: BrokerConfig;
@@ -16,7 +17,8 @@ interface RegistrationParts {
   readonly root: string;
   readonly tables: SavedTables;
   readonly displacement: Displacement;
-  readonly storeId: string;
+  readonly storeIdentity: StoreIdentity;
+  readonly onEarlyPromotion: ((refusal: string) => void) | undefined;
   /** It is created after the registration. */
   readonly role: Role;
   readonly client: RemotingClient;
@@ -25,7 +27,7 @@ interface RegistrationParts {
 }
 
 export function newRegistration(parts: RegistrationParts, bootTimestamp: number): RegisterLoop {
-  const { config, client, tables, assignment, displacement } = parts;
+  const { config, client, tables, assignment, displacement, storeIdentity } = parts;
   const { clock, files, logger } = parts.runtime;
   const shared = {
     client,
@@ -35,19 +37,13 @@ export function newRegistration(parts: RegistrationParts, bootTimestamp: number)
     identity: () => parts.address.identity,
   };
   const isElected = assignment !== undefined;
-  const store = () => ({
-    storeId: parts.storeId,
-    hasEpochs: isElected || files.existsSync(`${parts.root}/epochFileCheckpoint`),
-  });
+  const hasEpochs = () => isElected || files.existsSync(`${parts.root}/epochFileCheckpoint`);
   const isPromoted = () => parts.role.isPromoted === true;
-  const onTakeover = () => {
-    parts.role.registered?.();
-    loop.retry();
-  };
-  const loop: RegisterLoop = new RegisterLoop({
+  const onEarlyPromotion = (refusal: string) => parts.onEarlyPromotion?.(refusal);
+  return new RegisterLoop({
     ...shared,
     claim: isMaster(config)
-      ? new NameClaim({ ...shared, bootTimestamp, store, isElected, isPromoted, onTakeover, displacement })
+      ? new NameClaim({ ...shared, bootTimestamp, storeIdentity, hasEpochs, isElected, isPromoted, onEarlyPromotion, displacement })
       : undefined,
     encode: (topics) => {
       const { dataVersion: version, topics: all } = tables.topics.snapshot();
@@ -58,5 +54,4 @@ export function newRegistration(parts: RegistrationParts, bootTimestamp: number)
     settings: config,
     onOrderedTopics: (topics) => tables.topics.markOrdered(topics),
   });
-  return loop;
 }

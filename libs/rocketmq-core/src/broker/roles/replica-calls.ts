@@ -24,9 +24,9 @@ function succeeded<C extends Command>(command: C, answer: Answer<C>): Answer<C> 
 /** Whether a `Call` has failed because the other broker does not accept the credentials of this one. */
 export const isLoginRefusal = (error: unknown): boolean => isOperationFailed(error) && error.cause === ResponseCode.NO_PERMISSION;
 
-export function callsTo(address: string, { client }: Pick<RoleParts, 'client'>, signal: AbortSignal): Call {
+export function callsTo(address: string, { client }: Pick<RoleParts, 'client'>, signal: AbortSignal, timeoutMs = TIMEOUT_MS): Call {
   return async (command, header, acceptedCode) => {
-    const answer = await client.invoke(address, command, header, { timeoutMs: TIMEOUT_MS, signal });
+    const answer = await client.invoke(address, command, header, { timeoutMs, signal });
     return answer.code === acceptedCode ? answer : succeeded(command, answer);
   };
 }

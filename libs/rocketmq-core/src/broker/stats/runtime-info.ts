@@ -22,6 +22,8 @@ export interface RuntimeInfoSource {
   readonly nowMs: number;
   readonly clockSkewMs: number;
   readonly suspicion: Pick<StoreSuspicion, 'reason' | 'damage'>;
+  /** Why a promoted slave is not the master yet. */
+  readonly waitingForName?: string | undefined;
   readonly active: boolean;
   readonly startAcceptSendRequestTimeStamp: number;
   readonly commitLogPath: string;
@@ -137,6 +139,7 @@ export function runtimeInfo(source: RuntimeInfoSource): Map<string, string> {
     ['storeSuspect', source.suspicion.reason ?? ''],
     ['storeDamaged', String(source.suspicion.damage !== undefined)],
     ['machineTimestamp', String(source.nowMs + source.clockSkewMs)],
+    ...(source.waitingForName === undefined ? [] : [['waitingForName', source.waitingForName] as const]),
     ...(source.expiredBacklogs.length > 0 ? [['expiredBacklogs', JSON.stringify(source.expiredBacklogs)] as const] : []),
   ]);
 }

@@ -44,7 +44,6 @@ const REFUSALS = {
 export const brokerRequests = {
   RegisterBroker: serve(RegisterBroker, 'default', async (request, { arbiter, kv, config }) => {
     const { header, ext, peer } = request;
-    const claim = ext.get(MASTER_CLAIM);
     const registration = {
       ...contentOf(request),
       cluster: need(header, 'clusterName'),
@@ -58,7 +57,7 @@ export const brokerRequests = {
       enableActingMaster: header.enableActingMaster,
       peerId: peer.id,
     };
-    const outcome = await arbiter.register(registration, peer, claim === undefined ? undefined : MasterClaim.decode(claim));
+    const outcome = await arbiter.register(registration, peer, claimOf(ext));
     if (outcome.kind === 'duplicate')
       return { code: ResponseCode.SYSTEM_ERROR, remark: outcome.reason, ext: new Map([[NAME_TAKEN, 'true']]) };
     if (outcome.kind === 'name-taken') return { code: ResponseCode.SYSTEM_ERROR, remark: outcome.reason };
@@ -73,8 +72,9 @@ export const brokerRequests = {
     };
   }),
 
-  UnregisterBroker: serve(UnregisterBroker, 'default', ({ header, peer }, { arbiter }) => {
-    arbiter.unregister({ cluster: need(header, 'clusterName'), address: need(header, 'brokerAddr') }, need(header, 'brokerName'), peer);
+  UnregisterBroker: serve(UnregisterBroker, 'default', ({ header, ext, peer }, { arbiter }) => {
+    const key = { cluster: need(header, 'clusterName'), address: need(header, 'brokerAddr') };
+    arbiter.unregister(key, need(header, 'brokerName'), peer, claimOf(ext));
     return { code: ResponseCode.SUCCESS };
   }),
 
@@ -135,6 +135,11 @@ export const brokerRequests = {
     return { code: ResponseCode.SUCCESS, header: { addTopicCount } };
   }),
 } satisfies Requests<'arbiter' | 'config' | 'kv' | 'live' | 'logger' | 'records' | 'registry' | 'routes' | 'saveKv'>;
+
+function claimOf(ext: ReadonlyMap<string, string>): MasterClaim | undefined {
+  const text = ext.get(MASTER_CLAIM);
+  return text === undefined ? undefined : MasterClaim.decode(text);
+}
 
 function claimFields(claim: MasterClaim, hadOtherStore = false): Map<string, string> {
   const fields = new Map([[MASTER_CLAIM, MasterClaim.encode(claim).toString()]]);

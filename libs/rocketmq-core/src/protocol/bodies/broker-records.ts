@@ -1,5 +1,5 @@
 import { list, string } from './body-kinds.js';
-import { always, type BodyOf, defineBody } from './define-body.js';
+import { always, type BodyOf, defineBody, maybe } from './define-body.js';
 
 /**
  * The KV namespace in which our name servers keep a `BrokerRecord` under the name of each broker. The value for a broker that has been removed from
@@ -17,7 +17,13 @@ const place = {
   address: always(string, ''),
 };
 
-export const BrokerRecord = defineBody('BrokerRecord', { ...place, storeId: always(string, ''), topics: always(list(string), []) });
+export const BrokerRecord = defineBody('BrokerRecord', {
+  ...place,
+  /** Only the latest one. */
+  starts: maybe(list(string)),
+  storeId: always(string, ''),
+  topics: always(list(string), []),
+});
 export type BrokerRecord = BodyOf<typeof BrokerRecord>;
 
 export const AbsentBrokers = defineBody('AbsentBrokers', { brokers: always(list(defineBody('AbsentBroker', place).kind), []) });

@@ -1,6 +1,6 @@
 // What masters and name servers tell each other so that a name has one master; see docs/formats/extensions.md.
-import { boolean, long, string } from './body-kinds.js';
-import { always, defineBody, type BodyOf } from './define-body.js';
+import { boolean, list, long, string } from './body-kinds.js';
+import { always, defineBody, maybe, type BodyOf } from './define-body.js';
 
 /**
  * An ext field of a master's registration that contains a `MasterClaim`. The response has the claim as the name server has recorded it. A name server
@@ -22,12 +22,30 @@ export const MasterClaim = defineBody('MasterClaim', {
   bootTimestamp: always(long, 0),
   /** Whether the store has belonged to a replica set with failover. */
   hasEpochs: always(boolean, false),
+  /** The end of the commit log now, and when this process opened it. They are present together with `starts`. */
+  logEnd: maybe(long),
+  logEndAtStart: maybe(long),
+  /** The last starts of the store as a master, the latest first. Absent for elected masters, and for those before 0.11.0. */
+  starts: maybe(list(string)),
   /** Empty for elected masters, and for those before 0.10.0. */
   storeId: always(string, ''),
   /** A master that succeeds another one gets a higher term from the name server. */
   term: always(long, 0),
 });
 export type MasterClaim = BodyOf<typeof MasterClaim>;
+
+export type StoreLineage = Pick<MasterClaim, 'storeId' | 'starts' | 'logEnd' | 'logEndAtStart'>;
+
+/**
+ * Whether a store is the one that was seen earlier, and not a copy. A copy from before that start lacks the start, and one from a later time lacks the
+ * end of the log. Without starts, the ids decide.
+ */
+export function continuesStore({ storeId, starts, logEndAtStart = Infinity }: StoreLineage, earlier: StoreLineage): boolean {
+  const seenStart = earlier.starts?.[0];
+  if (storeId !== earlier.storeId) return false;
+  if (seenStart === undefined || starts === undefined || starts[0] === seenStart) return true;
+  return starts.includes(seenStart) && logEndAtStart >= (earlier.logEnd ?? 0);
+}
 
 export const nameTakenRemark = (brokerName: string, holder: { readonly address: string; readonly cluster: string }): string =>
   `brokerName=${brokerName} is already used by ${holder.address} in the cluster ${holder.cluster}: ` +
