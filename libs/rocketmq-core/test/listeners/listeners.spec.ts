@@ -1,7 +1,7 @@
 import { Apart } from '../kit/apart.js';
 import { chosenOr, range, sharesOf } from '../kit/seeds.js';
 import { isLong, SEARCH_TIMEOUT_MS, searches } from '../kit/sizes.js';
-import { eventNames, modeNames } from './plan.js';
+import { eventNames, modeNames, replacementNames } from './plan.js';
 import type { tasks } from './tasks.js';
 
 const plan = chosenOr(searches.listeners);
@@ -17,7 +17,7 @@ describe('listeners under deployments, failing brokers, crashes and outages', ()
       const totals = await Promise.all(sharesOf(plan).map((share) => apart.run('seeds', share)));
       expect(totals.flatMap(({ failures }) => failures)).toEqual([]);
       if (plan.fixed.length >= 200)
-        expect(new Set(totals.flatMap(({ covered }) => covered))).toEqual(new Set([...modeNames, ...eventNames]));
+        expect(new Set(totals.flatMap(({ covered }) => covered))).toEqual(new Set([...modeNames, ...eventNames, ...replacementNames]));
     },
     SEARCH_TIMEOUT_MS,
   );

@@ -46,6 +46,9 @@ const addedEvents = ['slow calls', 'restart during slow calls', 'reset'] as cons
 export const eventNames = [...mainEvents, ...addedEvents, 'restart during failures', 'exchanged addresses'] as const;
 export type EventName = (typeof eventNames)[number];
 
+export const replacementNames = ['early promotion', 'copy of the store'] as const;
+export type Replacement = (typeof replacementNames)[number];
+
 export type Tag = 'paid' | 'refunded' | 'shipped' | 'ignored';
 
 /** One version of the service. */
@@ -70,6 +73,8 @@ export interface Plan {
   readonly hasExpiredStart: boolean;
   /** Whether the run ends with dead letters that are resent. */
   readonly hasResend: boolean;
+  /** Which other store takes the place of the first broker at the end of the run. */
+  readonly replacement: Replacement | undefined;
   /** At the start. */
   readonly brokerCount: number;
   /** The delay that the listener requests for each retry. By default it requests none. */
@@ -101,6 +106,12 @@ function eventsOf(random: Random, hasReplicas: boolean): EventName[] {
   return random.below(3) > 0 ? ['canary', ...events] : events;
 }
 
+/** Another store knows nothing of the queue locks, and its messages overtake those that wait in the first one, so no order is promised. */
+function replacementOf(seed: number, plan: Pick<Plan, 'old' | 'next' | 'hasReplicas' | 'isBroadcasting'>): Replacement | undefined {
+  const isOrdered = [plan.old, plan.next].some(({ options }) => options.orderly === true);
+  return plan.hasReplicas || plan.isBroadcasting || isOrdered ? undefined : replacementNames[seed % 2];
+}
+
 /** These choices come last, so that a seed which once found a fault keeps its modes and its main events. */
 export function planOf(seed: number, random: Random): Plan {
   const plan = mainPlanOf(seed, random);
@@ -117,11 +128,15 @@ export function planOf(seed: number, random: Random): Plan {
   const hasExchange = !plan.hasReplicas && random.below(5) === 0;
   if (hasExchange) insert('exchanged addresses');
   const hasResend = plan.order !== 'none' && !plan.isBroadcasting && random.below(3) === 0;
-  const later = { events, slowCallMs, heedsSignal, retryDelayMs, hasResend, brokerCount: hasExchange || hasResend ? 2 : 1 };
+  const replacement = replacementOf(seed, plan);
+  const later = { replacement, events, slowCallMs, heedsSignal, retryDelayMs, hasResend, brokerCount: hasExchange || hasResend ? 2 : 1 };
   return { ...plan, old: timed(plan.old), next: timed(plan.next), ...later };
 }
 
-function mainPlanOf(seed: number, random: Random): Omit<Plan, 'slowCallMs' | 'heedsSignal' | 'retryDelayMs' | 'hasResend' | 'brokerCount'> {
+function mainPlanOf(
+  seed: number,
+  random: Random,
+): Omit<Plan, 'slowCallMs' | 'heedsSignal' | 'retryDelayMs' | 'hasResend' | 'brokerCount' | 'replacement'> {
   const mode = pick(random, random.below(2) === 0 ? clustered : modeNames);
   const isBroadcasting = !clustered.includes(mode);
   const nextMode = !isBroadcasting && random.below(4) === 0 ? pick(random, clustered) : mode;

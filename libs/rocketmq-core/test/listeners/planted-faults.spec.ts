@@ -28,6 +28,8 @@ const knownSeeds: Record<Exclude<PlantedFault, keyof typeof orderSeeds>, number>
   'a message that no broker takes back uses an attempt every five seconds': 394,
   'a broker serves a request that names another broker': 609,
   'a new group reads the end of an old queue after its start': 14,
+  'a promoted slave stops copying while it waits for its name': 6,
+  'a copy of a store passes for its original': 1,
 };
 const known = [...Object.entries(orderSeeds), ...sampleOf(Object.entries(knownSeeds), sizes.plantedFaultsOneIn)] as [
   PlantedFault,

@@ -3,6 +3,9 @@ import { SavedLocks } from '../../src/broker/clients/saved-locks.js';
 import { SavedParties } from '../../src/broker/clients/saved-parties.js';
 import { OrderedPops } from '../../src/broker/pop/ordered-pops.js';
 import { ResetFences } from '../../src/broker/pulling/reset-fences.js';
+import { StoreIdentity } from '../../src/broker/registration/store-identity.js';
+import { Succession } from '../../src/broker/registration/succession.js';
+import type { SlaveRole } from '../../src/broker/roles/slave-role.js';
 import { BrokerPeers } from '../../src/client/consumer/members/broker-peers.js';
 import { ConcurrentDelivery } from '../../src/client/consumer/push/delivery/concurrent-delivery.js';
 import { CrashGuard } from '../../src/client/consumer/push/delivery/crash-guard.js';
@@ -226,6 +229,25 @@ export const plantedFaults = {
     canShow: ({ old, events }) =>
       old.mode === 'unordered' && events.includes('reset') && !events.some((name) => /restart|kill|crash/.test(name)),
     finding: /not repeated after a reset/,
+  },
+  'a promoted slave stops copying while it waits for its name': {
+    plant: () =>
+      patch(Succession, (original) => ({
+        start() {
+          void (this['parts'].role as SlaveRole)['link']?.stop();
+          original.start.call(this);
+        },
+        masterLeft() {
+          this['takeOver']();
+        },
+      })),
+    canShow: ({ replacement }) => replacement === 'early promotion',
+    finding: LOSS,
+  },
+  'a copy of a store passes for its original': {
+    plant: () => patch(StoreIdentity, () => ({ recordStart: () => Promise.resolve() })),
+    canShow: ({ replacement }) => replacement === 'copy of the store',
+    finding: LOSS,
   },
 } satisfies Record<string, Fault>;
 

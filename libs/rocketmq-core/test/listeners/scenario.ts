@@ -10,6 +10,7 @@ import { KeyedProducers } from './keyed-producers.js';
 import { describeEntry, type Entry } from './entry.js';
 import { idOf } from './listener.js';
 import { type EventName, GROUP, type Plan, planOf, retriesMsOf, runsKeyedProducers, TOPIC } from './plan.js';
+import { replacements } from './replacements.js';
 import { ReplicaSet, SingleBroker, startNameServer, timestampOf, type World } from './servers.js';
 import { keys, Shop } from './shop.js';
 
@@ -74,7 +75,7 @@ export class Scenario {
 
   async run(): Promise<RunResult> {
     const { plan, fleet } = this.stage;
-    for (const phase of ['start', 'disturb', 'drain', 'failOneKey', 'check', 'resend'] as const)
+    for (const phase of ['start', 'disturb', 'drain', 'failOneKey', 'check', 'resend', 'replaceStore'] as const)
       if (this.violation === undefined) await this[phase]();
     fleet.stop();
     const fingerprint = `${this.scheduler.eventCount} ${fleet.ledgers.map(({ callCount }) => callCount).join()}`;
@@ -235,6 +236,17 @@ export class Scenario {
       const early = resent.find(({ lastEnd }, at) => lastEnd < (resent[at - 1]?.lastEnd ?? 0));
       if (early !== undefined) world.fail(`${describeEntry(early)} overtakes an earlier message of its key after a resend`);
     }
+  }
+
+  /** It comes last, because messages may repeat. None may be lost. */
+  private async replaceStore(): Promise<void> {
+    const { plan, world } = this.stage;
+    if (plan.replacement === undefined) return;
+    world.note(`REPLACEMENT by ${plan.replacement}`);
+    let isDone = false;
+    void replacements[plan.replacement](this.stage).then(() => (isDone = true));
+    if (!(await this.scheduler.advance(EVENTS_MAX_MS, () => isDone))) return world.fail(`the ${plan.replacement} does not end`);
+    await this.drain();
   }
 
   private async readDeadLetters(): Promise<void> {

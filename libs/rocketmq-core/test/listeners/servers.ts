@@ -1,4 +1,4 @@
-import { Broker } from '../../src/broker/index.js';
+import { Broker, type ReplicaConfig } from '../../src/broker/index.js';
 import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import type { Logger, Timer } from '../../src/runtime/index.js';
@@ -57,19 +57,20 @@ export interface BrokerSite {
   interrupt(how: 'stop' | 'kill', downMs: number): void;
 }
 
-/** A new `host` applies from the next start. With `firstStartAgoMs`, the first process runs in the past. */
+/** A new `host` or `config`, or new `files`, apply from the next start. With `firstStartAgoMs`, the first process runs in the past. */
 export class SingleBroker implements BrokerSite {
   isReady = false;
-  private files = new MemoryFileSystem();
+  files = new MemoryFileSystem();
+  config: Partial<ReplicaConfig> = {};
   private running: { readonly broker: Broker; readonly clock: SimulatedProcess } | undefined;
 
   constructor(
     readonly name: string,
     public host: string,
     private readonly world: World,
-    firstStartAgoMs = 0,
+    firstStartAgoMs: number | 'stopped' = 0,
   ) {
-    this.start(firstStartAgoMs);
+    if (firstStartAgoMs !== 'stopped') this.start(firstStartAgoMs);
   }
 
   get hosts(): string[] {
@@ -80,23 +81,29 @@ export class SingleBroker implements BrokerSite {
     return this.running?.broker['parts'].store;
   }
 
-  interrupt(how: 'stop' | 'kill', downMs: number): void {
+  get isRunning(): boolean {
+    return this.running !== undefined;
+  }
+
+  /** Without `downMs`, the broker stays away until `start` is called. */
+  interrupt(how: 'stop' | 'kill', downMs?: number): void {
     const { running, world, host } = this;
     if (running === undefined || !this.isReady) return;
     this.isReady = false;
     const exit = () => {
       world.network.kill(host, running.clock);
       this.files = this.files.restart();
-      world.network.scheduler.after(downMs, () => this.start());
+      this.running = undefined;
+      if (downMs !== undefined) world.network.scheduler.after(downMs, () => this.start());
     };
     if (how === 'kill') exit();
     else void running.broker.stop(STOP_DEADLINE_MS).then((): Timer => running.clock.after(0, exit));
   }
 
-  private start(agoMs = 0): void {
+  start(agoMs = 0): void {
     const runtime = runtimeOf(this.world, this.host, this.files);
     runtime.clock.jump(-agoMs);
-    const broker = new Broker({ ...runtime, config: { ...brokerConfig, brokerName: this.name, bindAddress: this.host } });
+    const broker = new Broker({ ...runtime, config: { ...brokerConfig, ...this.config, brokerName: this.name, bindAddress: this.host } });
     this.running = { broker, clock: runtime.clock };
     broker.start().then(
       () => (this.isReady = true),

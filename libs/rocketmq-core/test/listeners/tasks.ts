@@ -44,7 +44,7 @@ export const tasks = {
       if (failures.length === FAILURES_MAX) break;
       const { violation, plan } = await run(seed, isSingle ? progress : undefined);
       if (violation !== undefined) failures.push(`${violation}\n${repeatLine(seed)}`);
-      for (const name of [plan.old.mode, ...plan.events]) covered.add(name);
+      for (const name of [plan.old.mode, ...plan.events, ...(plan.replacement === undefined ? [] : [plan.replacement])]) covered.add(name);
     }
     return { failures, covered: [...covered] };
   },
