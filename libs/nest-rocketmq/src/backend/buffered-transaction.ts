@@ -2,6 +2,7 @@
 import { Logger } from '@nestjs/common';
 import type { Clock } from 'rocketmq-core/client';
 import { bindToCaller, type DatabaseScope } from '../async-storages.js';
+import { outsideUnjoined } from '../connection/send-scope.js';
 import { TransactionEndedError } from '../errors.js';
 import type { OutboxMessage } from '../outbox/outbox-store.js';
 import { causeText } from '../supervision/driver-errors.js';
@@ -86,7 +87,7 @@ export abstract class BufferedUnitOfWork<Level extends BufferedLevel> {
   async afterCompletion(work: EndHook): Promise<void> {
     const { open } = this;
     if (open?.transaction.hooks === undefined) await this.outside(() => Promise.resolve(work(open === undefined)));
-    else open.transaction.hooks.push(bindToCaller((isCommitted) => work(isCommitted && isKept(open))));
+    else open.transaction.hooks.push(bindToCaller((isCommitted) => outsideUnjoined(() => work(isCommitted && isKept(open)))));
   }
 
   /** The level of the calling code, unless its transaction has committed. */

@@ -39,8 +39,10 @@ export interface SendScope {
 
 /** A transaction that the application has opened with its database library alone. It is called for each send. */
 export interface UnjoinedTransaction {
-  (): void;
+  (destination: unknown): void;
   isOpen(): boolean;
+  /** Ends the watch over this transaction. */
+  dismiss(): void;
 }
 
 /** A database without an outbox can only report the sends that bypass its transactions. */
@@ -65,6 +67,8 @@ export function enterSendScope(entry: UnjoinedTransaction): void {
   scope().enterWith(withEntry(entry));
 }
 
+export const unjoinedTransactions = (): readonly UnjoinedTransaction[] => scope().getStore()?.filter(isUnjoined) ?? [];
+
 /** Runs work whose sends are meant to leave at once, even inside a transaction of the application's library. */
 export function outsideUnjoined<T>(work: () => T): T {
   const storage = scope();
@@ -75,14 +79,14 @@ export function outsideUnjoined<T>(work: () => T): T {
 }
 
 /** The innermost scope that a send of the calling code must join, if there is one. */
-export function scopeOfSend(): SendScope | undefined {
+export function scopeOfSend(destination: unknown): SendScope | undefined {
   const entries = scope().getStore();
   if (entries === undefined) return undefined;
   let joined: SendScope | undefined;
   for (const entry of entries) {
     // A send that joins an inner `database.transaction` still outlasts the rollback of an unjoined transaction around that.
     if (joined !== undefined && !isUnjoined(entry)) continue;
-    if (typeof entry === 'function') entry();
+    if (typeof entry === 'function') entry(destination);
     else if (entry.takesSends()) joined = entry;
   }
   return joined;

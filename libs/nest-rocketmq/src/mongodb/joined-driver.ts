@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 import { isProxy } from 'node:util/types';
 import { DatabaseScope } from '../async-storages.js';
 import { bindMethods } from '../proxies.js';
+import { watchOf } from '../unit-of-work/transaction-watch.js';
 import type { OpenedMongo } from './adapters.js';
 import { DIRECT, TESTED_DRIVERS, type Document, type Session } from './driver.js';
 import type { MongoScope, MongoTransaction, Operation } from './mongo-transaction.js';
@@ -63,8 +64,8 @@ interface Call {
   readonly options: Document | undefined;
   /** The transaction of the calling code, or that of the session in the options. */
   readonly transaction: MongoTransaction | undefined;
-  /** Calls the driver's method, with other options if they are given. */
-  readonly proceed: (options?: Document) => unknown;
+  /** Calls the driver's method, with other options or arguments if they are given. */
+  readonly proceed: (options?: Document, args?: unknown[]) => unknown;
 }
 
 /** Replaces a method whose options are the argument at the position `at`. */
@@ -100,7 +101,8 @@ function wrapperOf(prototype: object, findClient: (self: Target) => Target | und
       if (options?.[DIRECT] === true) return original.apply(this, args);
       const level = levelOf(findClient(this) ?? {});
       const transaction = ownerOf(options?.session) ?? (typeof level === 'object' ? uncommitted(level.transaction) : undefined);
-      const proceed = (other?: Document) => original.apply(this, other === undefined ? args : Object.assign([...args], { [at]: other }));
+      const proceed = (other?: Document, given = args) =>
+        original.apply(this, other === undefined ? given : Object.assign([...given], { [at]: other }));
       return replacement({ self: this, args, options, transaction, proceed });
     });
   };
@@ -164,12 +166,14 @@ function joinSessions(wrap: Wrap): void {
     setOwner(call.self, transaction);
     transaction.beginInner(call.self as Session);
   });
-  wrap('withTransaction', 1, (call) => {
-    const [transaction, run] = [call.transaction, () => call.proceed() as Promise<unknown>];
-    return transaction?.route(() => transaction.nest(run, true), run) ?? run();
+  wrap('withTransaction', 1, ({ self, args: [work, ...rest], transaction, proceed }) => {
+    const run = (callback = work) => proceed(undefined, [callback, ...rest]) as Promise<unknown>;
+    // The callback may commit or abort the transaction itself.
+    const watched = () => watchOf(clientOf(self)).open(work as () => unknown, run, () => (self as Session).inTransaction());
+    return transaction?.route(() => transaction.nest(() => run(), true), watched) ?? watched();
   });
   for (const name of ['commitTransaction', 'abortTransaction']) {
-    wrap(name, 0, ({ self, proceed }) => {
+    const end = ({ self, proceed }: Call) => {
       const owner = ownerOf(self);
       if (owner === undefined) return proceed();
       if (owner.client === self) owner.refuse(`${name} was called on the module's own session. Return to commit, or throw to roll back`);
@@ -177,10 +181,11 @@ function joinSessions(wrap: Wrap): void {
       // The driver's `withTransaction` calls this method on every error of a commit.
       const reject = (error: Error) => Promise.reject(Object.assign(error, { hasErrorLabel: () => false }));
       return owner.endInner(self as Session, name === 'commitTransaction').then(() => proceed(), reject);
+    };
+    wrap(name, 0, (call) => {
+      const running = call.self[ADDITIONS];
+      return running?.size ? Promise.allSettled(running).then(() => end(call)) : end(call);
     });
-    wrap(name, 0, ({ self: { [ADDITIONS]: running }, proceed }) =>
-      running?.size ? Promise.allSettled(running).then(() => proceed()) : proceed(),
-    );
   }
 }
 

@@ -20,7 +20,6 @@ import { MongoLog } from './mongo-log.js';
 import { assertInTransaction, MongoOutbox } from './mongo-outbox.js';
 import { MongoRunner, type RunnerOptions } from './mongo-runner.js';
 import { MongoServer } from './mongo-server.js';
-import { watchSessions } from './watched-sessions.js';
 
 interface MongoOptions extends RunnerOptions {
   readonly joinTransactions: boolean | undefined;
@@ -76,8 +75,7 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
     this.outbox.transactionOf = ownerOf;
     connection.stores.addRisks(['sends', 'recovery', 'conflicts', 'keyless']);
     const isManaged = () => this.transactions.managed !== undefined;
-    const unjoined = new UnjoinedSends(connection, { joins: true, isManaged, isAdopted: () => false });
-    unjoined.watch(opened.client, (watch) => watchSessions(opened.client, watch));
+    new UnjoinedSends(connection, { joins: true, isManaged, isAdopted: () => false }).watch(opened.client);
   }
 
   readonly [WITH_ROWS]: WithRows = (work) => work(this.rows);

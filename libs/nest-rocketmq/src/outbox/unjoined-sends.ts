@@ -2,21 +2,15 @@
 import { Logger } from '@nestjs/common';
 import { applicationFrames, currentStack } from '../connection/call-site.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import { enterSendScope, inSendScope, type UnjoinedTransaction } from '../connection/send-scope.js';
-import type { TransactionWatch } from '../unit-of-work/transaction-watch.js';
+import { watchOf, type WatchUser } from '../unit-of-work/transaction-watch.js';
 
-const WATCH = Symbol.for('nest-rocketmq.transaction-watch');
 const CALLERS_MAX = 2;
 
 const WRAP = 'wrap the whole transaction in database.transaction(() => …)';
 const ADD = 'replace the send with await outbox.add(transaction, destination, payload)';
 
 /** What the transactions of one module know about the calling code. */
-interface ModuleTransactions {
-  /** Whether a transaction that opens now is one of the module's own, or lies inside one. */
-  isManaged(): boolean;
-  /** Whether `database.transaction` has adopted the application's transaction, so that sends join it. */
-  isAdopted(): boolean;
+interface ModuleTransactions extends Pick<WatchUser, 'isManaged' | 'isAdopted'> {
   /** Whether the application's transaction becomes a part of a `database.transaction` around it. */
   readonly joins: boolean;
 }
@@ -30,72 +24,43 @@ class VisibleLogger extends Logger {
   }
 }
 
-/** Is kept on the pool, whose methods are wrapped only once, however many applications use it. The one that has started last reports. */
-class PoolTransactionWatch implements TransactionWatch {
-  readonly users: UnjoinedSends[] = [];
-
-  get isActive(): boolean {
-    return this.users.at(-1)?.transactions.isManaged() === false;
-  }
-
-  around<Args extends unknown[], T>(work: (...args: Args) => T): (...args: Args) => T | Promise<Awaited<T>> {
-    if (typeof work !== 'function' || !this.isActive) return work;
-    return async (...args): Promise<Awaited<T>> => {
-      let isOpen = true;
-      try {
-        // Prisma and drizzle start a query only when it is awaited.
-        return await inSendScope(
-          this.entryOf(() => isOpen, true),
-          async () => await work(...args),
-        );
-      } finally {
-        isOpen = false;
-      }
-    };
-  }
-
-  enter(isOpen: () => boolean): void {
-    if (this.isActive) enterSendScope(this.entryOf(isOpen, false));
-  }
-
-  /** Only the first send of a transaction is examined, because that takes a stack trace. */
-  private entryOf(isOpen: () => boolean, hasCallback: boolean): UnjoinedTransaction {
-    let isReported = false;
-    const onSend = () => {
-      const user = this.users.at(-1);
-      if (isReported || user === undefined || !isOpen() || user.transactions.isAdopted()) return;
-      isReported = true;
-      user.report(hasCallback);
-    };
-    return Object.assign(onSend, { isOpen });
-  }
+/** A destination is a declared topic, a pattern, or a text in which tags may follow the topic. */
+function topicOf(destination: unknown): string {
+  const { topic = destination } = Object(destination) as { topic?: unknown };
+  return typeof topic === 'string' ? topic.replace(/:.*/s, '') : '';
 }
 
 /** Warns once for each place that sends inside a transaction which the send does not join. */
 export class UnjoinedSends {
   private readonly logger = new VisibleLogger('RocketMQDatabaseModule');
   private readonly places = new Set<string | undefined>();
+  /** The topics that each callback has sent to, by its source text. Only a stack trace would show the place, and that is slow. */
+  private readonly examined = new Map<string, Set<string>>();
 
   constructor(
     private readonly connection: RocketMQConnection,
-    readonly transactions: ModuleTransactions,
+    private readonly transactions: ModuleTransactions,
   ) {}
 
-  /**
-   * Watches the transactions of a pool until the connection stops.
-   * @param install makes the library report its transactions. It is called for the first user of the pool
-   */
-  watch(pool: object, install: (watch: TransactionWatch) => void): void {
-    const known = Reflect.get(pool, WATCH) as PoolTransactionWatch | undefined;
-    const watch = known ?? new PoolTransactionWatch();
-    if (known === undefined && Reflect.defineProperty(pool, WATCH, { value: watch, configurable: true })) install(watch);
-    watch.users.push(this);
-    const stop = () => Promise.resolve(void watch.users.splice(watch.users.indexOf(this), 1));
+  /** Watches the transactions of a pool until the connection stops. */
+  watch(pool: object): void {
+    const { users } = watchOf(pool);
+    const user: WatchUser = { ...this.transactions, report: (destination, callback) => this.examine(topicOf(destination), callback) };
+    users.push(user);
+    const stop = () => Promise.resolve(void users.splice(users.indexOf(user), 1));
     this.connection.stores.addTask({ start: () => undefined, stop });
   }
 
+  private examine(topic: string, callback: object | undefined): void {
+    const source = callback === undefined ? '' : Function.prototype.toString.call(callback);
+    const topics = this.examined.get(source) ?? new Set();
+    if (topics.has(topic)) return;
+    this.examined.set(source, topics.add(topic));
+    this.report(callback !== undefined);
+  }
+
   /** Inside `database.transaction`, only the rollback of a transaction with a callback withdraws its sends. */
-  report(hasCallback: boolean): void {
+  private report(hasCallback: boolean): void {
     const [place, ...callers] = applicationFrames(currentStack());
     if (this.places.has(place)) return;
     this.places.add(place);

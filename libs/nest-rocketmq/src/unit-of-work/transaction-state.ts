@@ -16,6 +16,8 @@ export class TransactionState {
   isConnectionSuspect = false;
   /** The work has changed the session in a way that a rollback does not undo. */
   hasSessionState = false;
+  /** A transaction that fails after this point may have committed nevertheless. */
+  hasBegunCommit = false;
   onFailure: (() => void) | undefined;
   /** The error of a statement that the work may have caught. */
   firstError: unknown;
@@ -88,6 +90,7 @@ export class TransactionState {
     for (const { text, isUndone } of this.commitRefusals) if (!isUndone()) this.refuse(text);
     this.assertOpen();
     this.phase = 'committing';
+    this.hasBegunCommit = true;
   }
 
   confirmCommit(): void {

@@ -6,6 +6,8 @@ import { signal } from '../listening.js';
 export interface OwnTransaction {
   readonly begin: (work: () => Promise<void>) => Promise<unknown>;
   readonly isManual: boolean;
+  /** Whether `database.transaction` becomes a part of it. */
+  readonly isAmbient?: boolean;
 }
 
 export interface OwnTransactionStage {
@@ -20,6 +22,18 @@ export interface OwnTransactionStage {
 
 const declined = new Error('declined');
 const decline = () => Promise.reject(declined);
+
+/** Counts the stack traces that are formatted for the warning while the work runs. */
+async function stacksOfWarning(work: () => Promise<unknown>): Promise<number> {
+  const original = Object.getOwnPropertyDescriptor(Error, 'prepareStackTrace') ?? { value: undefined };
+  let count = 0;
+  Error.prepareStackTrace = (error, frames) => {
+    if (frames[0]?.getFunctionName() === 'currentStack') count += 1;
+    return String(error);
+  };
+  await work().finally(() => Object.defineProperty(Error, 'prepareStackTrace', original));
+  return count;
+}
 
 export function unjoinedSends(start: (rocketmq: { readonly defaults?: '0.6' }) => Promise<OwnTransactionStage>): void {
   const recommended = { defaults: '0.6' } as const;
@@ -40,6 +54,27 @@ export function unjoinedSends(start: (rocketmq: { readonly defaults?: '0.6' }) =
     it('leaves at once, and logs one warning with its place and a remedy', async () => {
       const count = await expectWarning({}, 0);
       for (let at = 0; at < count; at += 1) await expectWarning(recommended, at);
+    });
+
+    it('takes no further stack trace for a place that it has reported, but reports a send to another topic', async () => {
+      const { template, warnings, topic, ways } = await start(recommended);
+      const place = () => ways[0]!.begin(async () => void (await template.send(topic, 1)));
+      await place();
+      const stacks = await stacksOfWarning(place);
+      await ways[0]!.begin(async () => void (await template.send(`${topic}-other`, 1)));
+      expect([stacks, warnings.length]).toEqual([0, 2]);
+    });
+
+    it('logs no warning for code that starts together with the transaction, or in the commit hook of a transaction inside it', async () => {
+      const { database, template, warnings, topic, ways } = await start(recommended);
+      const send = () => template.send(topic, 1);
+      for (const { begin, isAmbient } of ways) {
+        const opened = signal();
+        let beside: Promise<unknown> | undefined;
+        await Promise.all([begin(async () => void (opened.fire(), await beside)), send(), (beside = opened.fired.then(send))]);
+        if (isAmbient !== true) await begin(() => database.transaction(() => database.afterCommit(send)));
+      }
+      expect(warnings).toEqual([]);
     });
 
     it('follows the transaction, without a warning, once database.transaction is wrapped around it', async () => {

@@ -5,6 +5,7 @@ import { drizzle } from 'drizzle-orm/node-postgres';
 import { createPool } from 'mysql2/promise';
 import { EventEmitter } from 'node:events';
 import pg from 'pg';
+import { watchOf } from '../../unit-of-work/transaction-watch.js';
 import { TransactionRunner } from '../runner/transaction-runner.js';
 import { drizzleAdapter } from './drizzle.js';
 import { mysql2Adapter } from './mysql2.js';
@@ -27,7 +28,7 @@ describe('the adapters on a pool of pg', () => {
       return typeof value === 'function' ? (...args: unknown[]): unknown => Reflect.apply(value, pool, args) : value;
     };
     const observed = new Proxy<pg.Pool>(pool, { get });
-    pgAdapter(observed).guard?.intercept(() => undefined);
+    pgAdapter(observed).guard?.intercept(() => undefined, watchOf(observed));
     await expect(observed.query('SELECT 1')).rejects.toThrow('after calling end');
   });
 

@@ -5,6 +5,7 @@ import { interceptMySqlPool, promiseConnection } from './mysql2.js';
 import { interceptPgPool, isPgClient, pgConnection, releaseLostClients, surviveLostConnections, type PgDriverClient } from './pg.js';
 import { interceptPglite, pgliteConnection, type PgliteQueries } from './pglite.js';
 import { hasMethods, override, poolOf } from './pools.js';
+import { watchPoolStatements } from './statement-watch.js';
 import { watchedPool } from './watched-pools.js';
 import { isolationLevelIn, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
@@ -64,25 +65,23 @@ function trackNesting(opened: DrizzleTransaction, transaction: GuardedTransactio
 
 const optionsFor = (level: IsolationLevel) => ({ isolationLevel: level.toLowerCase() });
 
-function interceptTransactions(db: DrizzleTransaction, find: FindTransaction): void {
+function interceptTransactions(db: DrizzleTransaction, find: FindTransaction, watch: TransactionWatch): void {
   const begin = db.transaction.bind(db);
   override(db, 'transaction', async (work, ...args) => {
     const transaction = find();
-    const alone = () => begin(work, ...args);
+    const options = Object(args[0]) as { isolationLevel?: string; accessMode?: string };
+    const alone = () =>
+      watch.open(
+        work,
+        (watched) => begin(watched, ...args),
+        () => options.accessMode !== 'read only',
+      );
     if (transaction === undefined) return alone();
-    const level = isolationLevelIn(String((args[0] as { isolationLevel?: string } | undefined)?.isolationLevel));
+    const level = isolationLevelIn(String(options.isolationLevel));
     return transaction.route(
       () => transaction.enclose(() => begin((opened) => work(trackNesting(opened, transaction)), ...args), level),
       alone,
     );
-  });
-}
-
-function watchTransactions(db: DrizzleTransaction, watch: TransactionWatch): void {
-  const begin = db.transaction.bind(db);
-  override(db, 'transaction', (work, ...args) => {
-    const isReadOnly = (args[0] as { accessMode?: string } | undefined)?.accessMode === 'read only';
-    return begin(isReadOnly ? work : watch.around(work), ...args);
   });
 }
 
@@ -113,12 +112,12 @@ function guardOf<Tx>(driver: Driver, pool: object, given: object, query: Databas
       trackNesting(opened as DrizzleTransaction, transaction);
       return { client: opened, connection: guarded.connection };
     },
-    intercept: (find) => {
+    intercept: (find, watch) => {
       driver.intercept(pool, find);
-      interceptTransactions(db as DrizzleTransaction, find);
+      watchPoolStatements(pool, watch);
+      interceptTransactions(db as DrizzleTransaction, find, watch);
       if (given !== db) interceptReplicaReads(given, db, find);
     },
-    watchTransactions: (watch) => watchTransactions(db as DrizzleTransaction, watch),
     isOrdinaryClient: (client) => isSameObject(client, db) || isSameObject(client, given),
     queryOrdinary: (text) => query(db as Tx, text, []),
     optionsFor,

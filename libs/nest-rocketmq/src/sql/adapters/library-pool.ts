@@ -1,9 +1,11 @@
 // Sequelize and Knex have pools of their own, but their connections are those of `pg` and `mysql2`, so the views of these drivers fit.
+import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { DatabaseAdapter, DatabaseDialect } from '../base/database-adapter.js';
 import type { FindTransaction, Guard, GuardedTransaction } from '../base/interception.js';
 import { mysqlConnection } from './mysql2.js';
 import { pgConnection } from './pg.js';
 import { beginStatements, called, overlay, transact, wrapMethod, type Method, type Methods } from './pools.js';
+import { watchConnectionStatements } from './statement-watch.js';
 import { watchedLibraryPool, type LibraryPoolState } from './watched-library-pools.js';
 
 export type Connection = Methods<'query' | 'execute' | 'release'>;
@@ -21,10 +23,19 @@ export const ownerOf = (view: unknown) => Reflect.get(Object(view) as object, OW
 const owned = (view: unknown, owner: GuardedTransaction) => overlay(view as Connection, { [OWNER]: owner, uuid: undefined });
 const query = (connection: Connection, text: string, values?: unknown[]) => called((done) => connection.query(text, values, done));
 
-function intercept<Name extends string>({ holder, methods: [acquire, ...releases] }: LibraryPool<Name>, find: FindTransaction): void {
+function intercept<Name extends string>(
+  { holder, methods: [acquire, ...releases] }: LibraryPool<Name>,
+  find: FindTransaction,
+  watch: TransactionWatch,
+): void {
   wrapMethod(holder, acquire, async (original, ...args) => {
-    const [transaction, alone] = [find(), () => original(...args)];
-    return await (transaction?.route(() => owned(transaction.joinedView(), transaction), alone) ?? alone());
+    const transaction = find();
+    const alone = async () => {
+      const connection = await original(...args);
+      watchConnectionStatements(connection, watch);
+      return connection;
+    };
+    return transaction?.route<unknown>(() => owned(transaction.joinedView(), transaction), alone) ?? (await alone());
   });
   for (const name of releases)
     wrapMethod(holder, name, (original, given: Connection) => (ownerOf(given) ? Promise.resolve(given.release()) : original(given)));
@@ -53,7 +64,7 @@ export function libraryPoolAdapter<Name extends string>(library: LibraryPool<Nam
       const connection = (dialect === 'mysql' ? mysqlConnection : pgConnection)(opened as never, aside);
       return { client: owned(connection.view(owner.root), owner), connection: { ...connection, discard: () => watched.discard(opened) } };
     },
-    intercept: (find) => intercept(library, find),
+    intercept: (find, watch) => intercept(library, find, watch),
     queryOrdinary: (text, values?: unknown[]) => borrow((connection) => query(connection, text, values)),
   } satisfies Partial<Guard<Connection>>;
   return { dialect, watchedPool: () => watched, transaction, query, guard };

@@ -10,6 +10,7 @@ import { libraryPoolAdapter } from './library-pool.js';
 import { mysql2Adapter } from './mysql2.js';
 import { pgAdapter } from './pg.js';
 import { hasMethods, ignore, overlay, wrapMethod, type Method, type Methods } from './pools.js';
+import { watchPoolStatements } from './statement-watch.js';
 import { knexPoolState, type KnexClient } from './watched-library-pools.js';
 
 interface Connection extends Methods<'transactional' | 'commit' | 'rollback'> {
@@ -17,7 +18,16 @@ interface Connection extends Methods<'transactional' | 'commit' | 'rollback'> {
   getNativeClient?(): Promise<Methods<'promise'>>;
 }
 
+interface TransactionOptions {
+  readonly ctx?: object;
+  readonly isolationLevel?: string;
+  readonly readOnly?: boolean;
+  /** Is set by `em.transactional` in the versions that can suspend a transaction, but not by `flush`. */
+  readonly propagation?: string;
+}
+
 interface Orm {
+  readonly em: Methods<'getTransactionContext'>;
   readonly config: Methods<'get'>;
   readonly driver: { getConnection(): Connection };
 }
@@ -30,14 +40,14 @@ const unsupported = (what: string, remedy: string) => new InvalidInput('orm', `m
 const isManager = (client: unknown): client is Methods<'execute' | 'getTransactionContext'> => hasMethods(client, 'getTransactionContext');
 
 /** Version 6 has the pool of Knex, and version 7 that of the driver. */
-async function poolAdapter({ driver, config }: Orm): Promise<unknown> {
-  const holder = driver.getConnection().getKnex?.().client;
+async function poolAdapter(orm: Orm): Promise<unknown> {
+  const holder = orm.driver.getConnection().getKnex?.().client;
   if (holder?.driverName === 'pg' || holder?.driverName === 'mysql2') {
     const dialect = holder.driverName === 'pg' ? 'postgres' : 'mysql';
     const methods = ['acquireConnection', 'releaseConnection'] as const;
     return { ...libraryPoolAdapter({ ...knexPoolState(holder), dialect, holder, methods }), pool: holder, poolSize: holder.pool?.max };
   }
-  return driverPoolAdapter({ driver, config });
+  return driverPoolAdapter(orm);
 }
 
 async function driverPoolAdapter({ driver, config }: Orm): Promise<unknown> {
@@ -49,14 +59,17 @@ async function driverPoolAdapter({ driver, config }: Orm): Promise<unknown> {
   return mysql2Adapter(pool?.promise() as never);
 }
 
-function interceptDriver({ driver }: Orm, find: FindTransaction): void {
+function interceptDriver({ driver, em }: Orm, find: FindTransaction, watch: TransactionWatch): void {
   const connection = driver.getConnection();
   // A replica cannot see the writes of an open transaction.
   wrapMethod(driver, 'getConnection', (get, type) => get(type === 'read' && find() !== undefined ? 'write' : type));
-  wrapMethod(connection, 'transactional', async (begin, work: Method, options?: { ctx?: object; isolationLevel?: string }) => {
-    const [outer, run] = [find(), () => begin(work, options) as Promise<unknown>];
+  // Both `em.transactional` and `flush` open their transactions with this method.
+  wrapMethod(connection, 'transactional', async (begin, work: Method, options?: TransactionOptions) => {
+    const [outer, run] = [find(), (callback: Method = work) => begin(callback, options) as Promise<unknown>];
+    const isSuspended = () => options?.propagation !== undefined && em.getTransactionContext() === undefined;
+    const alone = () => (options?.ctx ? run() : watch.open(work, run, () => options?.readOnly !== true && !isSuspended()));
     const level = isolationLevelIn(String(options?.isolationLevel));
-    return outer?.route(() => (options?.ctx ? outer.nest(run) : outer.enclose(run, level)), run) ?? run();
+    return outer?.route(() => (options?.ctx ? outer.nest(() => run()) : outer.enclose(() => run(), level)), alone) ?? alone();
   });
   // Subscribers learn of a joined commit after the real one. Forks clone the event manager, so the events are caught before they reach it.
   for (const name of ['commit', 'rollback'] as const)
@@ -70,13 +83,6 @@ function interceptDriver({ driver }: Orm, find: FindTransaction): void {
       };
       return end(context, overlay(events, { dispatchEvent }), ...args);
     });
-}
-
-/** Both `em.transactional` and `flush` open their transactions with this method. */
-function watchTransactions({ driver }: Orm, watch: TransactionWatch): void {
-  wrapMethod(driver.getConnection(), 'transactional', (begin, work: Method, options?: { readOnly?: boolean }) =>
-    begin(options?.readOnly === true ? work : watch.around(work), options),
-  );
 }
 
 /** For MikroORM 6 and 7 on `pg` or `mysql2`. The transaction is an opaque object, so write through your entity manager. */
@@ -93,17 +99,14 @@ export async function mikroOrmAdapter(orm: { readonly em: object; readonly confi
     const { texts, values } = splitStatement(base.dialect, text, parameters);
     return client.execute(texts.join('?'), values) as Promise<unknown>;
   };
-  const intercept = (find: FindTransaction) => {
-    base.guard.intercept(find);
-    interceptDriver(given, find);
+  const intercept = (find: FindTransaction, watch: TransactionWatch) => {
+    // The adapter of the driver would take MikroORM's BEGIN for one that the application has sent by hand.
+    watchPoolStatements(base.pool, watch);
+    base.guard.intercept(find, watch);
+    interceptDriver(given, find, watch);
   };
   const isOrdinaryClient = (client: object) => isManager(client) && client.getTransactionContext() === undefined;
   const schema = given.config.get('schema') as string | undefined;
-  const guard: Guard<object> = {
-    ...base.guard,
-    intercept,
-    isOrdinaryClient,
-    watchTransactions: (watch) => watchTransactions(given, watch),
-  };
+  const guard: Guard<object> = { ...base.guard, intercept, isOrdinaryClient };
   return { ...base, schema, query, guard };
 }

@@ -2,11 +2,10 @@
 import { AsyncResource } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
-import { isSameObject, unproxied } from '../../proxies.js';
+import { isSameObject } from '../../proxies.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
 import { SESSION_RESET } from '../base/statement-classifier.js';
-import { watchMySqlTransactions } from './manual-transactions.js';
 import {
   beginStatements,
   called,
@@ -20,6 +19,7 @@ import {
   watchConnection,
   type Method,
 } from './pools.js';
+import { watchPoolStatements } from './statement-watch.js';
 import { watchedPool } from './watched-pools.js';
 
 type Callback = (error: unknown, ...results: unknown[]) => void;
@@ -217,8 +217,10 @@ export function mysql2Adapter<
         const connection = await pool.getConnection();
         return sendOwn(connection, text).finally(() => connection.release());
       },
-      intercept: (find) => interceptMySqlPool(inner, find),
-      watchTransactions: (watch) => watchMySqlTransactions(unproxied(pool), watch),
+      intercept(find, watch) {
+        interceptMySqlPool(inner, find);
+        watchPoolStatements(inner, watch, true);
+      },
     },
   };
 }

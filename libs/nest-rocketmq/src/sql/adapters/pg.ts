@@ -3,9 +3,9 @@ import { InvalidInput } from 'rocketmq-core/client';
 import { isSameObject, unproxied } from '../../proxies.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
-import { watchPgTransactions } from './manual-transactions.js';
 import { pipelineOf } from './pg-pipeline.js';
 import { beginStatements, hasMethods, ignore, isEmitter, overlay, override, poolOf, textOf, transact, watchConnection } from './pools.js';
+import { watchPoolStatements } from './statement-watch.js';
 import { watchedPool } from './watched-pools.js';
 
 /** The part of a `pg` client that is used here. */
@@ -219,8 +219,10 @@ export function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): Databa
         const client = await pool.connect();
         return client.query(text).finally(() => client.release());
       },
-      intercept: (find) => interceptPgPool(pool, find),
-      watchTransactions: (watch) => watchPgTransactions(pool, watch),
+      intercept(find, watch) {
+        interceptPgPool(pool, find);
+        watchPoolStatements(pool, watch, true);
+      },
     },
   };
 }

@@ -55,22 +55,6 @@ export function wrapMethod<Name extends string, Args extends unknown[]>(
   override(target, name, (...args) => around(original, ...(args as Args)));
 }
 
-/** Like `wrapMethod`, but each call looks an inherited method up again, because tracing libraries patch the prototype. */
-export function wrapPrototypeMethod<Name extends string>(
-  target: Methods<NoInfer<Name>>,
-  name: Name,
-  around: (original: Method, ...args: unknown[]) => unknown,
-): void {
-  const own = Object.hasOwn(target, name) ? target[name] : undefined;
-  const original: Method = (...args) => Reflect.apply(own ?? (Object.getPrototypeOf(target) as Methods<Name>)[name], target, args);
-  override(target, name, (...args) => around(original, ...args));
-}
-
-/** Calls the listener before each call of a method, in the context of the caller. */
-export function observeCalls<Name extends string>(target: Methods<NoInfer<Name>>, name: Name, listener: (args: unknown[]) => void): void {
-  wrapPrototypeMethod(target, name, (original, ...args) => (listener(args), original(...args)));
-}
-
 export type Callback = (error: Error | null, result?: unknown) => void;
 
 export const called = (call: (callback: Callback) => unknown) =>

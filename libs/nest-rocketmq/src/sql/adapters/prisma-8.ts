@@ -5,7 +5,7 @@ import { DatabaseScope } from '../../async-storages.js';
 import { TransactionEndedError } from '../../errors.js';
 import { unproxied } from '../../proxies.js';
 import { isolationLevelIn } from '../../unit-of-work/isolation-level.js';
-import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
+import { watchOf } from '../../unit-of-work/transaction-watch.js';
 import { ADAPTED_POOL, isPrisma8 } from '../../unit-of-work/unjoined-clients.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { GuardedTransaction, Protected } from '../base/interception.js';
@@ -13,7 +13,9 @@ import { interceptPgPool, pgConnection, surviveLostConnections, transactionOn, t
 import { hasMethods, override, poolOf } from './pools.js';
 import { connectionOn, executeOn, rowsOn, withoutQueue } from './prisma-8-driver.js';
 import type { Driver, DriverConnection, DriverFactory, Lease, PooledClient } from './prisma-8-driver.js';
+import { joinMiddleware, type Middleware } from './prisma-8-middleware.js';
 import { optionsFor } from './prisma.js';
+import { watchPoolStatements } from './statement-watch.js';
 import { watchedPool } from './watched-pools.js';
 
 type Work = (transaction: Transaction) => PromiseLike<unknown>;
@@ -30,7 +32,7 @@ interface Client {
   readonly stack: { readonly driver: DriverFactory };
   readonly raw: { sql(texts: readonly string[]): { returnsRow(columns: object): { build(): unknown } } };
   query(plan: unknown): PromiseLike<unknown>;
-  runtime(): { readonly driver: Driver };
+  runtime(): { readonly driver: Driver; readonly middleware?: Middleware[] };
   transaction: (work: Work, options?: { readonly isolationLevel?: string }) => Promise<unknown>;
 }
 
@@ -45,7 +47,6 @@ interface Pool extends PgClient {
 export interface Routing {
   /** True during a rehearsal, whose pool hands out a new view for each connection. Prisma's own driver must not see those views either. */
   lendsViews: () => boolean;
-  watch?: TransactionWatch;
 }
 export const PRISMA_8_ROUTING = Symbol.for('nest-rocketmq.prisma-8-routing');
 
@@ -87,13 +88,14 @@ class JoinedClient {
     private readonly db: Client,
     private readonly pool: Pool,
   ) {
-    const { driver } = db.runtime();
+    const { driver, middleware = [] } = db.runtime();
     if (!hasMethods(driver, 'query', 'execute', 'acquireConnection')) throw unsupported(...UNKNOWN_VERSION);
     this.begin = db.transaction.bind(db);
     this.interceptDriver(driver);
+    joinMiddleware(middleware, () => transactionOn(pool));
     override(db, 'transaction', async (work, options) => {
       const outer = transactionOn(pool);
-      const alone = () => this.open({ isOfModule: false }, pool[PRISMA_8_ROUTING]?.watch?.around(work) ?? work, options);
+      const alone = () => watchOf(pool).open(work, (watched) => this.open({ isOfModule: false }, watched as Work, options));
       const joined = () => this.open({ isOfModule: false }, work, options, outer);
       return outer?.route(() => outer.enclose(joined, isolationLevelIn(String(options?.isolationLevel))), alone) ?? alone();
     });
@@ -232,8 +234,10 @@ function createAdapter(db: Client, pool: Pool): DatabaseAdapter<Transaction> {
     query: (transaction, text, values) => client.query(transaction, text, values),
     guard: {
       protect: (opened, owner) => client.protect(opened, owner),
-      intercept: (find) => interceptPgPool(pool, find),
-      watchTransactions: (watch) => void (routing.watch = watch),
+      intercept(find, watch) {
+        interceptPgPool(pool, find);
+        watchPoolStatements(pool, watch);
+      },
       isOrdinaryClient: isPrisma8,
       queryOrdinary: async (text) => db.query(planOf(text)),
       optionsFor,

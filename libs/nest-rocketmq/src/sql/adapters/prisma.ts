@@ -9,6 +9,7 @@ import { ANY_TABLE } from '../base/statement-classifier.js';
 import { hasMethods, override, withPlaceholders } from './pools.js';
 import { prismaPool } from './prisma-pool.js';
 import { engineSavepoints, runNested, type Engine } from './prisma-savepoint.js';
+import { noteStatements } from './statement-watch.js';
 import { isolationLevelIn, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import { isPrisma8 } from '../../unit-of-work/unjoined-clients.js';
@@ -104,7 +105,7 @@ function writesRelation(root: Client, { model = '', args }: Request): boolean {
   return root._runtimeDataModel.models[model]?.fields.some(({ name, kind }) => kind === 'object' && isWritten(name)) === true;
 }
 
-function interceptRequests(root: Client, open: OpenTransactions, find: FindTransaction): void {
+function interceptRequests(root: Client, open: OpenTransactions, find: FindTransaction, note: (text: string) => void): void {
   const execute = root._executeRequest;
   override(root, '_executeRequest', async function (request) {
     const { transaction: given, action } = request;
@@ -117,6 +118,7 @@ function interceptRequests(root: Client, open: OpenTransactions, find: FindTrans
     };
     const own = open.get(given?.id);
     if (own !== undefined) return run({ participant: own.root, ...(given as Handle), kind: 'itx' });
+    if (given !== undefined && action.endsWith('Raw')) note(statementOf(root, request)[0]);
     const isOrdinary = given === undefined || hasOutlived(given);
     const alone = () => execute.call(this, isOrdinary ? { ...request, transaction: undefined } : request);
     const transaction = isOrdinary ? find() : undefined;
@@ -143,11 +145,14 @@ function joinOnView(transaction: GuardedTransaction, work: (view: View) => Promi
   }, level);
 }
 
-function interceptTransactions(root: Client, open: OpenTransactions, find: FindTransaction): void {
+function interceptTransactions(root: Client, open: OpenTransactions, find: FindTransaction, watch: TransactionWatch): void {
   const begin = root._transactionWithCallback;
   override(root, '_transactionWithCallback', async function (call) {
-    const alone = () => begin.call(this, call);
     const outer = await handleOf(this);
+    const alone = () =>
+      outer === undefined
+        ? watch.open(call.callback, (callback) => begin.call(this, { ...call, callback: callback as Interactive['callback'] }))
+        : begin.call(this, call);
     const own = open.get(outer?.id);
     if (own !== undefined)
       return own.nest(() => runNested(outer?.participant ?? own.root, own.server.savepoints, () => call.callback(this)));
@@ -155,13 +160,6 @@ function interceptTransactions(root: Client, open: OpenTransactions, find: FindT
     // Extensions treat a transaction client differently: for example, its reads do not go to a replica.
     const work = (view: View) => call.callback(this._createItxClient(view, 'joined', { stack: [] }));
     return transaction?.route(() => joinOnView(transaction, work, levelOf(call)), alone) ?? alone();
-  });
-}
-
-function watchTransactions(root: Client, watch: TransactionWatch): void {
-  const begin = root._transactionWithCallback;
-  override(root, '_transactionWithCallback', function (call) {
-    return begin.call(this, { ...call, callback: watch.around(call.callback) });
   });
 }
 
@@ -216,11 +214,11 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
   const major = parseInt(String(version), 10);
   // Prisma 7 has 10 connections by default. Earlier versions have 2 for each core and one more, so only 3 are certain.
   const size = numberOption('prismaAdapter', 'poolSize', poolSize, { fallback: major >= 7 ? 10 : undefined });
-  const intercept = (find: FindTransaction) => {
+  const intercept = (find: FindTransaction, watch: TransactionWatch) => {
     const open: OpenTransactions = new Map();
     Reflect.defineProperty(root, OPEN, { value: open, configurable: true });
-    interceptRequests(root, open, find);
-    interceptTransactions(root, open, find);
+    interceptRequests(root, open, find, (text) => noteStatements(watch, dialect, text));
+    interceptTransactions(root, open, find, watch);
     interceptBatches(root, find);
   };
   return {
@@ -248,7 +246,6 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
           protect: (opened, transaction) =>
             protect(root, dialect, opened as unknown as Client, transaction) as Promise<Protected<Tx> | undefined>,
           intercept,
-          watchTransactions: (watch) => watchTransactions(root, watch),
           isOrdinaryClient: (given) => hasMethods(given, '$connect'),
           // The original client has no extension that could send the query to a replica.
           queryOrdinary: (text) => root.$queryRawUnsafe(text),

@@ -76,8 +76,8 @@ async function inSavepoint<T>(nested: Transaction, work: (transaction: Transacti
   return result;
 }
 
-/** Whether the sends of the calling code join the transaction that CLS holds. */
-export const takesSends = (sequelize: ClsSequelize): boolean => sequelize[AROUND] !== undefined && currentOf(sequelize) !== undefined;
+/** Whether sends join the managed transactions, which CLS holds. */
+export const takesSends = (sequelize: ClsSequelize): boolean => sequelize[AROUND] !== undefined && namespaceOf(sequelize) !== undefined;
 
 /** Runs the callback of a managed transaction. */
 export function withJoinedSends(sequelize: ClsSequelize, work: () => Promise<unknown>): Promise<unknown> {

@@ -6,7 +6,7 @@ import type { DatabaseAdapter } from '../base/database-adapter.js';
 import { type FindTransaction, type Guard } from '../base/interception.js';
 import { libraryPoolAdapter, ownerOf, type Connection } from './library-pool.js';
 import { hasMethods, wrapMethod, type Method, type Methods } from './pools.js';
-import { clsGuard, isSameSequelize, rootOf, takesSends, withJoinedSends, type ClsSequelize, type Transaction } from './sequelize-cls.js';
+import { clsGuard, isSameSequelize, takesSends, withJoinedSends, type ClsSequelize, type Transaction } from './sequelize-cls.js';
 import { sequelizePoolState, type SequelizeManager } from './watched-library-pools.js';
 
 interface Sequelize extends ClsSequelize {
@@ -26,27 +26,21 @@ function deferHooks(opened: Transaction, isInner = true): Transaction {
   return opened;
 }
 
-function interceptTransactions(sequelize: Sequelize, find: FindTransaction): void {
+function interceptTransactions(sequelize: Sequelize, find: FindTransaction, watch: TransactionWatch): void {
+  const canRollBack = (opened: Transaction) => opened.finished === undefined && opened.options.readOnly !== true && !takesSends(sequelize);
   wrapMethod(sequelize, 'transaction', async (begin, first: unknown, second?: Method) => {
     const [options, work] = typeof first === 'function' ? [undefined, first as Method] : [first, second];
     if (!work) return deferHooks((await begin(options)) as Transaction);
     const { transaction: parent, isolationLevel } = Object(options) as { transaction?: Transaction; isolationLevel?: IsolationLevel };
-    const run = () =>
-      begin(options, (opened: Transaction) => withJoinedSends(sequelize, async () => await work(deferHooks(opened)))) as Promise<unknown>;
+    const runWith = (callback: (opened: Transaction) => unknown) =>
+      begin(options, (opened: Transaction) =>
+        withJoinedSends(sequelize, async () => await callback(deferHooks(opened))),
+      ) as Promise<unknown>;
+    const run = () => runWith(work);
     if (parent) return ownerOf(parent.connection)?.nest(run) ?? run();
-    const outer = find();
-    return outer?.route(() => outer.enclose(run, isolationLevel ?? undefined), run) ?? run();
+    const [outer, alone] = [find(), () => watch.open(work, runWith, canRollBack)];
+    return outer?.route(() => outer.enclose(run, isolationLevel ?? undefined), alone) ?? alone();
   });
-}
-
-function watchTransactions(sequelize: Sequelize, watch: TransactionWatch): void {
-  const watched = (work: (opened: Transaction) => unknown) => {
-    const unjoined = watch.around(work);
-    return (opened: Transaction) => (rootOf(opened).options.readOnly === true || takesSends(sequelize) ? work : unjoined)(opened);
-  };
-  wrapMethod(sequelize, 'transaction', (begin, ...args) =>
-    begin(...args.map((arg) => (typeof arg === 'function' ? watched(arg as Method) : arg))),
-  );
 }
 
 /** For Sequelize 6 with the dialect `postgres` or `mysql`. The transaction is a `Transaction`. */
@@ -85,11 +79,10 @@ export function sequelizeAdapter<Tx>(sequelize: { getDialect(): string; transact
         const { client, connection } = guard.protect((opened as Transaction).connection, owner);
         return { client: on(client), connection };
       },
-      intercept(find) {
-        guard.intercept(find);
-        interceptTransactions(given, find);
+      intercept(find, watch) {
+        guard.intercept(find, watch);
+        interceptTransactions(given, find, watch);
       },
-      watchTransactions: (watch) => watchTransactions(given, watch),
     },
   };
 }

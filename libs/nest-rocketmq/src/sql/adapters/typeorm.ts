@@ -5,10 +5,11 @@ import type { DatabaseAdapter, DatabaseDialect } from '../base/database-adapter.
 import type { FindTransaction, Guard, GuardedTransaction, Protected } from '../base/interception.js';
 import { mysqlConnection, type MySqlDriverConnection } from './mysql2.js';
 import { pgConnection, surviveLostConnections, type PgDriverClient } from './pg.js';
-import { hasMethods, observeCalls, override, poolOf, type DriverPool, type Method } from './pools.js';
+import { hasMethods, override, poolOf, wrapMethod, type DriverPool, type Method } from './pools.js';
+import { watchPoolStatements } from './statement-watch.js';
 import { watchedPool } from './watched-pools.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
-import { watchResumption, type TransactionWatch } from '../../unit-of-work/transaction-watch.js';
+import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 
 /** The part of a TypeORM `DataSource` that is used here. */
 export interface TypeOrmDataSource<Manager extends TypeOrmManager> {
@@ -20,12 +21,15 @@ export interface TypeOrmManager {
 }
 
 interface Transactions {
+  readonly queryRunner?: QueryRunner;
   transaction: (...args: unknown[]) => Promise<unknown>;
 }
 
+type Broadcast = (event: string, ...args: unknown[]) => Promise<void>;
+
 interface QueryRunner extends TypeOrmManager {
   readonly manager: Transactions;
-  readonly broadcaster: { broadcast: (event: string, ...args: unknown[]) => Promise<void> };
+  readonly broadcaster: { broadcast: Broadcast };
   readonly transactionDepth: number;
   isTransactionActive: boolean;
   isReleased: boolean;
@@ -80,9 +84,15 @@ function trackNesting(runner: QueryRunner, transaction: GuardedTransaction): voi
     if (runner.isTransactionActive) return transaction.nest(run, levelIn(args));
     return Promise.resolve(transaction.route(() => transaction.enclose(run, levelIn(args)), run));
   };
-  const broadcast = runner.broadcaster.broadcast.bind(runner.broadcaster);
-  runner.broadcaster.broadcast = (event, ...args) =>
-    event === 'AfterTransactionRollback' ? transaction.runRollbackHook(() => broadcast(event, ...args)) : broadcast(event, ...args);
+}
+
+/** @param isWithheld whether the subscribers get the event at another time @returns the function that reaches the subscribers */
+function interceptEvents({ broadcaster }: QueryRunner, transaction: GuardedTransaction, isWithheld: (event: string) => boolean): Broadcast {
+  const original = broadcaster.broadcast.bind(broadcaster);
+  const broadcast: Broadcast = (event, ...args) =>
+    event === 'AfterTransactionRollback' ? transaction.runRollbackHook(() => original(event, ...args)) : original(event, ...args);
+  broadcaster.broadcast = (event, ...args) => (isWithheld(event) ? Promise.resolve() : broadcast(event, ...args));
+  return broadcast;
 }
 
 /** A manager without a query runner takes a new one for each operation, as the manager of the DataSource does. */
@@ -90,16 +100,15 @@ function detachInHooks(runner: QueryRunner, { effects }: GuardedTransaction): vo
   if (effects.hasHooks) Reflect.defineProperty(runner.manager, 'queryRunner', { get: () => (effects.isInHook ? undefined : runner) });
 }
 
-/** Calls the subscribers now, instead of when TypeORM commits. */
-function announceCommit(runner: QueryRunner): Promise<void> {
-  const { broadcaster } = runner;
-  const broadcast = broadcaster.broadcast.bind(broadcaster);
-  let isSkipped = false;
-  broadcaster.broadcast = async (event, ...args) => {
-    if (isSkipped || event !== 'BeforeTransactionCommit' || runner.transactionDepth > 1) return broadcast(event, ...args);
-    isSkipped = true;
-  };
-  return broadcast('BeforeTransactionCommit');
+/** Returns a function that calls the subscribers at once, instead of when TypeORM commits. */
+function commitAnnouncer(runner: QueryRunner, transaction: GuardedTransaction): () => Promise<void> {
+  let isAnnounced = false;
+  const broadcast = interceptEvents(runner, transaction, (event) => {
+    if (!isAnnounced || event !== 'BeforeTransactionCommit' || runner.transactionDepth > 1) return false;
+    isAnnounced = false;
+    return true;
+  });
+  return () => ((isAnnounced = true), broadcast('BeforeTransactionCommit'));
 }
 
 async function protect<Manager>(
@@ -123,15 +132,14 @@ async function protect<Manager>(
     return release();
   };
   trackNesting(runner, transaction);
+  const announceCommit = commitAnnouncer(runner, transaction);
   if (transaction.hasSavepoints && source.subscribers.some((subscriber) => hasMethods(subscriber, 'beforeTransactionCommit')))
-    connection.beforeCommit = () => announceCommit(runner);
+    connection.beforeCommit = announceCommit;
   return { client: manager, connection };
 }
 
 /** Subscribers act on `afterTransactionCommit`, for example by sending a mail, so a joined transaction reports its end when the real one has ended. */
-function deferCommitEvent(runner: QueryRunner, transaction: GuardedTransaction, restore: () => void): void {
-  const { broadcaster } = runner;
-  const broadcast = broadcaster.broadcast.bind(broadcaster);
+function deferCommitEvent(source: Source, runner: QueryRunner, transaction: GuardedTransaction, restore: () => void): void {
   const events: unknown[] = [];
   const report = async (isCommitted: boolean) => {
     restore();
@@ -145,10 +153,12 @@ function deferCommitEvent(runner: QueryRunner, transaction: GuardedTransaction, 
       await runner.release();
     }
   };
-  broadcaster.broadcast = async (event, ...args) => {
-    if (event !== 'AfterTransactionCommit' || !Object.hasOwn(runner, 'connect')) return broadcast(event, ...args);
+  const broadcast = interceptEvents(runner, transaction, (event) => {
+    if (event !== 'AfterTransactionCommit' || !Object.hasOwn(runner, 'connect')) return false;
+    if (!source.subscribers.some((subscriber) => hasMethods(subscriber, 'afterTransactionCommit'))) return false;
     if (events.push(runner.data) === 1) transaction.onEnd(report, !runner.isTransactionActive);
-  };
+    return true;
+  });
 }
 
 /** @param isRead whether a query builder has asked for the runner, for a single SELECT */
@@ -178,11 +188,41 @@ function join(source: Source, runner: QueryRunner, transaction: GuardedTransacti
       return stream(...args);
     };
   }
-  if (source.subscribers.some((subscriber) => hasMethods(subscriber, 'afterTransactionCommit')))
-    deferCommitEvent(runner, transaction, restore);
+  deferCommitEvent(source, runner, transaction, restore);
 }
 
-function intercept(source: Source, find: FindTransaction): void {
+/** A runner may be used for several transactions, one after the other. A second call of `startTransaction` within one sets a savepoint. */
+function watchRunner(runner: QueryRunner, watch: TransactionWatch): void {
+  let begun: { use?: () => void } | undefined;
+  wrapMethod(runner, 'startTransaction', (start, ...args) => {
+    if (runner.isTransactionActive) return start(...args);
+    if (begun === undefined) {
+      // Code uses the transaction through the manager, or through `query`, which calls `connect` at once.
+      let { manager } = runner;
+      Reflect.defineProperty(runner, 'manager', { get: () => (begun?.use?.(), manager), set: (other: Transactions) => (manager = other) });
+      wrapMethod(runner, 'connect', (connect) => (begun?.use?.(), connect()));
+    }
+    const current: typeof begun = (begun = {});
+    const use = watch.begin(() => begun === current && runner.isTransactionActive && !runner.isReleased);
+    // TypeORM's own START TRANSACTION is no use of the transaction.
+    return Promise.resolve(start(...args)).then(() => void (current.use = use));
+  });
+}
+
+/** The DataSource and both libraries for `@Transactional()` call `transaction` on the same manager. */
+function openWatched(source: Source, watch: TransactionWatch, begin: Transactions['transaction'], args: unknown[]): Promise<unknown> {
+  const work = args.find((arg) => typeof arg === 'function') as ((manager: Transactions) => unknown) | undefined;
+  if (work === undefined) return begin(...args);
+  // typeorm-transactional turns the manager into a getter, which shows whether the calling code has suspended the transaction of this callback.
+  const isAmbient = work.name === 'transactionCallback' && Object.getOwnPropertyDescriptor(source, 'manager')?.get !== undefined;
+  // Its commit hooks run later in the context of the caller, where they cannot be told from the rest of an outer transaction.
+  if (isAmbient) watch.dismiss();
+  const canRollBack = ({ queryRunner }: Transactions) =>
+    queryRunner?.isTransactionActive === true && (!isAmbient || source.manager.queryRunner === queryRunner);
+  return watch.open(work, (watched) => begin(...args.map((arg) => (arg === work ? watched : arg))), canRollBack);
+}
+
+function intercept(source: Source, find: FindTransaction, watch: TransactionWatch): void {
   const create = source.createQueryRunner.bind(source);
   const readMode = source.defaultReplicationModeForReads?.bind(source);
   // Only a query builder asks for this mode, directly before it creates its runner. Versions without the method always read from `slave`.
@@ -192,42 +232,19 @@ function intercept(source: Source, find: FindTransaction): void {
     const isRead = readMode === undefined ? mode === 'slave' : isBuilder;
     isBuilder = false;
     const transaction = find();
-    if (transaction === undefined) return create(mode);
-    const runner = create('master');
-    join(source, runner, transaction, isRead);
+    const runner = create(transaction === undefined ? mode : 'master');
+    // TypeORM creates a new pool whenever the DataSource is initialized.
+    watchPoolStatements(primaryPoolOf(source), watch);
+    if (transaction !== undefined) join(source, runner, transaction, isRead);
+    else if (watch.isActive) watchRunner(runner, watch);
     return runner;
   });
   const { manager } = source;
   const begin = manager.transaction.bind(manager);
   override(manager, 'transaction', async (...args) => {
     const transaction = find();
-    const run = () => begin(...args);
-    return transaction?.route(() => transaction.enclose(run, levelIn(args)), run) ?? run();
-  });
-}
-
-/** A runner may be used for several transactions, one after the other. A second call of `startTransaction` within one sets a savepoint. */
-function watchRunner(runner: QueryRunner, watch: TransactionWatch): void {
-  const hasResumed = watchResumption();
-  let begun = 0;
-  observeCalls(runner, 'startTransaction', () => {
-    if (runner.isTransactionActive || !hasResumed()) return;
-    const ordinal = (begun += 1);
-    watch.enter(() => ordinal === begun && runner.isTransactionActive && !runner.isReleased);
-  });
-}
-
-/** The DataSource and both libraries for `@Transactional()` call the method of this manager. */
-function watchTransactions(source: Source, watch: TransactionWatch): void {
-  const { manager } = source;
-  const [begin, create] = [manager.transaction.bind(manager), source.createQueryRunner.bind(source)];
-  override(manager, 'transaction', (...args) =>
-    begin(...args.map((arg) => (typeof arg === 'function' ? watch.around(arg as Method) : arg))),
-  );
-  override(source, 'createQueryRunner', (mode) => {
-    const runner = create(mode);
-    if (watch.isActive) watchRunner(runner, watch);
-    return runner;
+    const alone = () => openWatched(source, watch, begin, args);
+    return transaction?.route(() => transaction.enclose(() => begin(...args), levelIn(args)), alone) ?? alone();
   });
 }
 
@@ -237,8 +254,7 @@ function guardOf<Manager>(source: Source): Guard<Manager> | undefined {
   if (!hasMethods(source, 'createQueryRunner') || !hasMethods(source.manager, 'transaction')) return undefined;
   return {
     protect: (manager, transaction) => protect(source, manager, transaction),
-    intercept: (find) => intercept(source, find),
-    watchTransactions: (watch) => watchTransactions(source, watch),
+    intercept: (find, watch) => intercept(source, find, watch),
     isOrdinaryClient: (manager) => (manager as { queryRunner?: QueryRunner }).queryRunner?.isTransactionActive !== true,
     queryOrdinary: (text) => queryAlone(source, text),
     optionsFor,

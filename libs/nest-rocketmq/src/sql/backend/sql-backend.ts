@@ -105,7 +105,7 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
       return mayDeferBegin !== undefined || (transaction !== undefined && transaction.status !== 'committed');
     };
     const sends = new UnjoinedSends(this.connection, { joins, isManaged, isAdopted: () => scope.getStore()?.adoption !== undefined });
-    sends.watch(adapter.pool ?? adapter, (watch) => adapter.guard?.watchTransactions?.(watch));
+    sends.watch(adapter.pool ?? adapter);
   }
 
   private createOutbox(): RocketMQOutbox<unknown> {

@@ -76,7 +76,10 @@ export interface GuardedTransaction {
     readonly hasHooks: boolean;
     /** A hook may find the ended transaction in its caller's AsyncLocalStorage. That object then stands for the ordinary client. */
     readonly isInHook: boolean;
+    /** Unlike a listener of `onEnd`, this hook is awaited, and runs at once if the transaction has ended. */
+    afterCompletion(hook: (isCommitted: boolean) => unknown): Promise<void>;
   };
+  readonly state: { readonly hasFailed: boolean; readonly hasBegunCommit: boolean };
   /** Fails the transaction and discards its connection, because the library is about to take that connection away. */
   disconnect(): void;
   /** Returns a view of the connection for code that joins the transaction. */
@@ -127,10 +130,11 @@ export interface Guard<Tx> {
   readonly own?: OwnTransactions<Tx>;
   /** Routes the statements of a transaction that the library has opened. @returns undefined for an object that is not the library's */
   protect(opened: Tx, transaction: GuardedTransaction): Protected<Tx> | undefined | Promise<Protected<Tx> | undefined>;
-  /** Makes the application's ordinary client ask `find` before each statement. It is called once for each pool. */
-  intercept(find: FindTransaction): void;
-  /** Reports the transactions that the application opens with the library. It is called once for each pool, after `intercept`. */
-  watchTransactions?(watch: TransactionWatch): void;
+  /**
+   * Makes the application's ordinary client ask `find` before each statement, and report its own transactions to the watch. It is called once for
+   * each pool.
+   */
+  intercept(find: FindTransaction, watch: TransactionWatch): void;
   /** Whether the object is the application's ordinary client rather than a transaction. */
   isOrdinaryClient(client: Tx): boolean;
   /** Runs a query as the application's ordinary code does. */

@@ -7,6 +7,7 @@ import type { Claim, CommitSteps, Dialect } from '../base/dialect.js';
 import { DatabaseUnavailableError, errorBeforeWork, isConflict, isOutage } from '../../supervision/driver-errors.js';
 import { dialectOf } from '../dialects/schema.js';
 import { slotsOf, TransactionSlots } from '../../unit-of-work/transaction-slots.js';
+import { watchOf } from '../../unit-of-work/transaction-watch.js';
 import type { EndHook } from '../../unit-of-work/end-hooks.js';
 import { ConnectionWatchdog, VERDICT_MS } from './connection-watchdog.js';
 import { hooksOfOwn, type Hooks } from './hooks-in-savepoints.js';
@@ -84,7 +85,9 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     this.waits = new ConnectionWaits(clock, connectionTimeoutMs);
     // Statements that join need no second connection, so a pool of three can serve a request beside a slow listener.
     this.slots = slotsOf(pool, adapter.poolSize, options.transactionsMax, joins && options.isRecommended === true ? 1 : 2);
-    const scope = scopeOf<ManagedTransaction<Tx>>(pool, (created) => adapter.guard?.intercept(() => transactionToJoin(created.getStore())));
+    const scope = scopeOf<ManagedTransaction<Tx>>(pool, (created) =>
+      adapter.guard?.intercept(() => transactionToJoin(created.getStore()), watchOf(pool)),
+    );
     this.owner = {
       adapter,
       clock,

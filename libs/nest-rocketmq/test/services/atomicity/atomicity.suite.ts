@@ -19,13 +19,18 @@ import { roundTrips } from './round-trips.suite.js';
 import { Search } from './search.js';
 import { sessionDetails } from './sessions.suite.js';
 import { undoneSends } from './undone-sends.suite.js';
-import { suspendedSends, unjoinedSqlSends } from './unjoined-sends.suite.js';
+import { sendsInInnerHooks, sendsOnConnections, suspendedSends, unjoinedSqlSends } from './unjoined-sends.suite.js';
 import { surroundingsContract } from './surroundings.suite.js';
 
 export const PROGRAMS = 32;
 const JOINING_MODES: readonly Mode[] = ['defaults', 'joinTransactions'];
 /** These join through their own `@Transactional()`, so they also keep the guarantee without the option. */
 const AMBIENT = ['nestjsCls', 'typeOrmTransactional'];
+const QUIET_SENDS: Readonly<Record<string, readonly ((world: World) => void)[]>> = {
+  driver: [sendsOnConnections],
+  nestjsCls: [suspendedSends],
+  typeOrmTransactional: [suspendedSends, sendsInInnerHooks],
+};
 /** The transaction objects of these libraries open nested transactions. Those of Prisma do so from version 7 on. */
 const NESTING = ['drizzle', 'typeOrm', 'prisma8', ...(usesOldest ? [] : ['prisma'])];
 /** The libraries with which CI runs the single situations. It runs the searches with every library on both dialects. */
@@ -53,6 +58,10 @@ export function useServer(dialect: DatabaseDialect, start: () => Promise<Databas
     await running.server.stop();
   });
   return running;
+}
+
+function quietSendsOf(name: string, world: World): void {
+  for (const contract of QUIET_SENDS[name] ?? []) contract(world);
 }
 
 function loadedVersion(world: World, name: string): void {
@@ -99,7 +108,7 @@ export function describeAtomicity(dialect: DatabaseDialect, start: () => Promise
     );
     undoneSends(world);
     unjoinedSqlSends(world);
-    if (name === 'nestjsCls') suspendedSends(world);
+    quietSendsOf(name, world);
     if (name === 'prisma') innerTransactionsOfPrisma(world, () => running.rival);
     if (AMBIENT.includes(name)) ambientDetails(world, () => running.rival, name);
     if (NESTING.includes(name)) for (const mode of joining) nestingContract(world, () => running.rival, dialect, mode);

@@ -58,6 +58,8 @@ export interface Library<Tx = unknown> {
   inNewContext?<T>(work: () => T): T;
   /** Runs the work as a method with the propagation `NOT_SUPPORTED`. */
   suspend?(work: () => Promise<unknown>): Promise<unknown>;
+  /** Commits an independent transaction, which has the hook. */
+  afterInnerCommit?(hook: () => void): Promise<unknown>;
   close(): Promise<void>;
 }
 
@@ -279,6 +281,11 @@ const typeOrmTransactional: OpenLibrary = async (dialect, url) => {
     ordinary: { ...parts.ordinary, transactional },
     adapter: typeOrmTransactionalAdapter(source, ambient.runInTransaction),
     write: (_, text) => ambient.runInTransaction(() => source.query(text)),
+    suspend: (work) => ambient.runInTransaction(work, { propagation: ambient.Propagation.NOT_SUPPORTED }),
+    afterInnerCommit: (hook) =>
+      ambient.runInTransaction(() => Promise.resolve(ambient.runOnTransactionCommit(hook)), {
+        propagation: ambient.Propagation.REQUIRES_NEW,
+      }),
   });
 };
 

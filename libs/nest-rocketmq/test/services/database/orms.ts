@@ -79,6 +79,7 @@ export async function sequelize(dialect: DatabaseDialect, url: string, options: 
     adapter: sequelizeAdapter(client),
     write: (tx, text) => runIn(tx)(text),
     read: () => runIn()('SELECT 1'),
+    afterInnerCommit: (hook) => client.transaction({}, (tx) => Promise.resolve(void tx.afterCommit(hook))),
     ordinary: {
       run: runIn(),
       runIn,
@@ -121,6 +122,7 @@ export async function mikroOrm(folder: OrmFolder, dialect: DatabaseDialect, clie
     adapter,
     write: (tx, text) => adapter.query(tx as object, text, []),
     read: () => run('SELECT 1'),
+    suspend: (work) => client.em.transactional(async () => void (await work()), { propagation: 'not_supported' }),
     ordinary: {
       run,
       runIn:

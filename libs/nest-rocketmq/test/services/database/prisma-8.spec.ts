@@ -19,6 +19,35 @@ const running = useServer('postgres', () => Postgres.start());
 const create = (client: Queries, id: string) => client.orm.public.Write.create({ id });
 const undo = () => Promise.reject(refusal);
 
+interface MiddlewareContext {
+  inTransaction(): boolean;
+  state(key: object): { id?: string; place?: string };
+}
+
+/** A middleware that notes what Prisma reports about each insert. */
+class Recorder {
+  readonly name = 'recorder';
+  readonly familyId = 'sql';
+  #outcomes: Record<string, string> = {};
+  readonly intercept = {
+    onQuery: ({ sql, params }: { sql: string; params: string[] }, context: MiddlewareContext) => {
+      const place = context.inTransaction() ? 'in a transaction' : 'alone';
+      if (sql.startsWith('INSERT')) Object.assign(context.state(this), { id: params[0], place });
+    },
+  };
+
+  activityFinalized(_: unknown, { outcome }: { outcome: string }, context: MiddlewareContext): void {
+    const { id, place } = context.state(this);
+    if (id !== undefined) this.#outcomes[id] = `${outcome} ${place}`;
+  }
+
+  take(): Record<string, string> {
+    const outcomes = this.#outcomes;
+    this.#outcomes = {};
+    return outcomes;
+  }
+}
+
 describe('Prisma 8', () => {
   const world = new World('postgres', () => prisma8('postgres', running.server.url));
   joiningContract(world, () => running.rival);
@@ -39,7 +68,7 @@ describe('Prisma 8', () => {
       const { app, database, outbox, template, warnings } = await world.start({ ...RECOMMENDED, providers }, library);
       closers.push(() => app.close());
       const transaction = <T>(work: (tx: Queries) => PromiseLike<T>) => database.transaction(async (tx) => work(tx as Queries));
-      return { ...library, transaction, outbox, template, warnings, run: runOnPrisma8(library.db) };
+      return { ...library, database, transaction, outbox, template, warnings, run: runOnPrisma8(library.db) };
     }
 
     it('writes in parallel on its only connection, and leaves neither listeners nor evictions behind', async () => {
@@ -150,6 +179,35 @@ describe('Prisma 8', () => {
       await database.transaction(() => Promise.allSettled([create(db, 'kept'), db.transaction((tx) => create(tx, 'inner').then(undo))]));
       await expect(database.transaction(() => create(db, 'undone').then(undo))).rejects.toBe(refusal);
       expect([await written(), warnings]).toEqual([['kept'], []]);
+    });
+
+    it('shows middleware that a joined query is in a transaction, and reports its outcome only at the real end', async () => {
+      const recorder = new Recorder();
+      const { db, database, transaction, warnings } = await start({ middleware: [Object.freeze(recorder)] });
+      await transaction(async (tx) => {
+        await create(db, 'joined');
+        await create(tx, 'own');
+        await db.transaction((inner) => create(inner, 'inner'));
+        await expect(db.transaction((inner) => create(inner, 'undone').then(undo))).rejects.toBe(refusal);
+        await expect(transaction(() => create(db, 'savepoint').then(undo))).rejects.toBe(refusal);
+        await database.outside(() => create(db, 'outside'));
+        expect(recorder.take()).toEqual({ outside: 'committed alone' });
+      });
+      await expect(transaction(() => create(db, 'failed').then(undo))).rejects.toBe(refusal);
+      const [committed, rolledBack] = ['committed in a transaction', 'rolled-back in a transaction'];
+      expect([recorder.take(), warnings]).toEqual([
+        { joined: committed, own: committed, inner: committed, undone: rolledBack, savepoint: rolledBack, failed: rolledBack },
+        [],
+      ]);
+    });
+
+    it('tells middleware that the outcome of a joined query is unknown if the commit fails', async () => {
+      const recorder = new Recorder();
+      const { db, run, transaction } = await start({ middleware: [recorder] });
+      await execute(running.rival, 'CREATE TABLE deferred (id text UNIQUE DEFERRABLE INITIALLY DEFERRED)');
+      const work = () => create(db, 'a').then(() => run(`WITH added AS (INSERT INTO deferred VALUES ('a'), ('a')) SELECT 'a' AS id`));
+      await expect(transaction(work)).rejects.toThrow();
+      expect(recorder.take()).toEqual({ a: 'unknown in a transaction' });
     });
 
     it('warns about a client that shares the pool of pgAdapter', async () => {

@@ -7,20 +7,6 @@ import type { MongoWorld } from './mongo-world.js';
 
 const declined = new Error('declined');
 
-const byHand = (connection: Connection): OwnTransaction => ({
-  isManual: true,
-  async begin(work) {
-    const session = await connection.startSession();
-    session.startTransaction();
-    try {
-      await work();
-      await session.commitTransaction();
-    } finally {
-      await session.endSession();
-    }
-  },
-});
-
 export function ownSessions(world: MongoWorld): void {
   let connection: Connection;
   beforeAll(async () => {
@@ -35,9 +21,21 @@ export function ownSessions(world: MongoWorld): void {
     const ways: OwnTransaction[] = [
       { isManual: false, begin: (work) => connection.transaction(work) },
       { isManual: false, begin: (work) => connection.getClient().withSession((session) => session.withTransaction(work)) },
-      byHand(connection),
     ];
     return { ...service, ways, published: () => world.published() };
+  });
+
+  it('logs no warning after the callback of withTransaction has ended its transaction', async () => {
+    const { template, warnings } = await world.start();
+    for (const end of ['commitTransaction', 'abortTransaction'] as const)
+      await world.client.withSession((session) =>
+        session.withTransaction(async () => {
+          await world.client.db().collection('orders').findOne({}, { session });
+          await session[end]();
+          await template.send(world.topic, 1);
+        }),
+      );
+    expect([await world.published(), warnings]).toEqual([[1, 1], []]);
   });
 
   it('sends through outbox.add only after the commit of the session, and logs no warning', async () => {
