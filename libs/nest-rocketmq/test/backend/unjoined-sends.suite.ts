@@ -59,10 +59,9 @@ export function unjoinedSends(start: (rocketmq: { readonly defaults?: '0.6' }) =
     it('takes no further stack trace for a place that it has reported, but reports a send to another topic', async () => {
       const { template, warnings, topic, ways } = await start(recommended);
       const place = () => ways[0]!.begin(async () => void (await template.send(topic, 1)));
-      await place();
-      const stacks = await stacksOfWarning(place);
+      const stacks = [await stacksOfWarning(place), await stacksOfWarning(place)];
       await ways[0]!.begin(async () => void (await template.send(`${topic}-other`, 1)));
-      expect([stacks, warnings.length]).toEqual([0, 2]);
+      expect([stacks, warnings.length]).toEqual([[1, 0], 2]);
     });
 
     it('logs no warning for code that starts together with the transaction, or in the commit hook of a transaction inside it', async () => {
