@@ -12,7 +12,7 @@ const orderSeeds = {
 };
 /** For each fault a seed that finds it. A change of the product can give a seed another course; the test then searches for a new one. */
 const knownSeeds: Record<Exclude<PlantedFault, keyof typeof orderSeeds>, number> = {
-  'the list of a new broker is taken for the whole group': 18,
+  'the list of a new broker is taken for the whole group': 115,
   'the members are forgotten when a broker restarts': 3,
   'the next owner of a queue repeats its requests': 51,
   'a stopping member keeps its queues during a slow request': 23,
@@ -25,8 +25,8 @@ const knownSeeds: Record<Exclude<PlantedFault, keyof typeof orderSeeds>, number>
   'a new producer does not learn of a broker that is away': 22,
   'a broker hands out a popped queue again right after a crash': 53,
   'dead letters go to any broker, and are resent broker by broker': 22,
-  'a message that no broker takes back uses an attempt every five seconds': 394,
-  'a broker serves a request that names another broker': 609,
+  'a message that no broker takes back uses an attempt every five seconds': 418,
+  'a broker serves a request that names another broker': 66,
   'a new group reads the end of an old queue after its start': 14,
   'a promoted slave stops copying while it waits for its name': 6,
   'a copy of a store passes for its original': 1,
