@@ -42,14 +42,14 @@ export function runServe(door: ProcessDoor, startConsole: StartConsole): Promise
       problem: serveProblem,
       openLogger,
       build(given, logger, isGiven) {
-        const trusting = given.namesrvAddr === '' ? withOwnCertificate(given) : given;
-        const config = innerNamesrvConfig(trusting, env, logger, namesrvFallbacks(given));
-        const settings = { ...trusting, namesrvAddr: namesrvAddrOf(given, config, logger) };
+        const base = isStandalone(given) ? asStandalone(given) : given;
+        const config = innerNamesrvConfig(base, env, logger, namesrvFallbacks(base));
+        const settings = { ...base, namesrvAddr: namesrvAddrOf(base, config, logger) };
         return buildBroker(settings, logger, {
           env,
           isGiven,
-          // Without a given namesrvAddr, the name server has no peers whose settings it would copy.
-          namesrv: (log, network) => createInnerNamesrv(given, config, log, network),
+          // A standalone name server has no peers whose settings it would copy.
+          namesrv: (log, network) => createInnerNamesrv(base, config, log, network),
           openConsole: settings.consolePort < 0 ? undefined : (address) => openConsole(startConsole, settings, address, logger),
         });
       },
@@ -67,10 +67,17 @@ const namesrvFallbacks = (settings: ServeSettings): Partial<NamesrvConfig> => ({
   authorizationWhitelist: LOOKUP_REQUESTS,
 });
 
+/** A file from Apache RocketMQ, or the NAMESRV_ADDR of an operator's shell, often names just the name server of this process. */
+function isStandalone({ namesrvAddr, namesrvPort, brokerIP1, bindAddress }: ServeSettings): boolean {
+  const ownAddresses = [brokerIP1, bindAddress, 'localhost', '127.0.0.1'].map((text) => addressOf({ text }, namesrvPort));
+  return ['', ...ownAddresses].includes(namesrvAddr.trim());
+}
+
 /** The servers of this process connect to each other at a local address, where they see the certificate that clients see at brokerIP1. */
-function withOwnCertificate(settings: ServeSettings): ServeSettings {
+function asStandalone(settings: ServeSettings): ServeSettings {
   return {
     ...settings,
+    namesrvAddr: '',
     'tls.client.trustCertPath': settings['tls.client.trustCertPath'] || tlsInEffect(settings)['tls.server.certPath'],
     'tls.client.serverName': settings['tls.client.serverName'] || settings.brokerIP1,
   };

@@ -118,29 +118,36 @@ describe('rocketmq serve', () => {
     expect(bodies).toEqual(['first']);
   });
 
-  it('with users and a self-signed certificate admits an ordinary user, and the console asks for a login', async () => {
-    const { cert, private: key } = await generate([{ name: 'commonName', value: 'mq' }], {
-      keyType: 'ec',
-      algorithm: 'sha256',
-      extensions: [{ name: 'subjectAltName', altNames: [{ type: 2, value: 'localhost' }] }],
-    });
-    const env = { ROCKETMQ_TLS_SERVER_CERT_PATH: cert, ROCKETMQ_TLS_SERVER_KEY_PATH: key };
-    const { address, console: url, warnings } = await start([...USERS, 'brokerIP1=localhost', 'tls.server.mode=enforcing'], { env });
-    const as = (accessKey: string) =>
-      connect({ credentials: { accessKey, secretKey: `${accessKey}-secret` }, tls: { ca: cert, servername: 'localhost' } });
-    const admin = (await as('admin')).client.admin();
-    await admin.topics.createOrUpdate({ topic: 'orders' });
-    await admin.users.create({ username: 'shop', password: 'shop-secret' });
-    await admin.acls.put('shop', [{ resource: 'Topic:orders', actions: ['Pub'], decision: 'Allow' }]);
-    const { producer } = await as('shop');
-    expect(await producer.send({ topic: 'orders', body: 'x' })).toMatchObject({ status: 'SEND_OK' });
-    expect(warnings()).toEqual([]);
+  it.each(['without', 'with'])(
+    'admits an ordinary user by a self-signed certificate, %s NAMESRV_ADDR, and the console asks for a login',
+    async (variable) => {
+      const { cert, private: key } = await generate([{ name: 'commonName', value: 'mq' }], {
+        keyType: 'ec',
+        algorithm: 'sha256',
+        extensions: [{ name: 'subjectAltName', altNames: [{ type: 2, value: 'localhost' }] }],
+      });
+      const env = {
+        ROCKETMQ_TLS_SERVER_CERT_PATH: cert,
+        ROCKETMQ_TLS_SERVER_KEY_PATH: key,
+        NAMESRV_ADDR: variable === 'with' ? `localhost:${namesrvPort}` : '',
+      };
+      const { address, console: url, warnings } = await start([...USERS, 'brokerIP1=localhost', 'tls.server.mode=enforcing'], { env });
+      const as = (accessKey: string) =>
+        connect({ credentials: { accessKey, secretKey: `${accessKey}-secret` }, tls: { ca: cert, servername: 'localhost' } });
+      const admin = (await as('admin')).client.admin();
+      await admin.topics.createOrUpdate({ topic: 'orders' });
+      await admin.users.create({ username: 'shop', password: 'shop-secret' });
+      await admin.acls.put('shop', [{ resource: 'Topic:orders', actions: ['Pub'], decision: 'Allow' }]);
+      const { producer } = await as('shop');
+      expect(await producer.send({ topic: 'orders', body: 'x' })).toMatchObject({ status: 'SEND_OK' });
+      expect(warnings()).toEqual([]);
 
-    const page = new ApiClient(url);
-    await expect(page.call('GET overview')).rejects.toMatchObject({ status: 401 });
-    await page.call('POST session', { username: 'admin', password: 'admin-secret' });
-    expect(JSON.stringify(await page.call('GET overview'))).toContain(address);
-  });
+      const page = new ApiClient(url);
+      await expect(page.call('GET overview')).rejects.toMatchObject({ status: 401 });
+      await page.call('POST session', { username: 'admin', password: 'admin-secret' });
+      expect(JSON.stringify(await page.call('GET overview'))).toContain(address);
+    },
+  );
 
   it('lets the console reach a broker whose advertised address leads nowhere from inside', async () => {
     const { console: url } = await start(['brokerIP1=127.0.0.2']);
