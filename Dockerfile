@@ -1,6 +1,6 @@
-# One image for `namesrv`, `broker`, `dev`, `console` and the commands of `rocketmq`.
+# One image for `serve`, `namesrv`, `broker`, `dev`, `console` and the commands of `rocketmq`.
 # docker/compose.yaml starts both servers with users that log in, docker/compose.dev.yaml a local RocketMQ without a login.
-# docker/compose.failover.yaml and the chart run a set of three.
+# docker/compose.serve.yaml runs everything in one container, and docker/compose.failover.yaml and the chart run a set of three.
 FROM node:24-bookworm-slim AS build
 WORKDIR /src
 COPY . .

@@ -59,6 +59,7 @@ const branches = [...(existsSync(script ?? '') ? read(script) : '').matchAll(/^ 
 const programs = [
   ['broker', 'apps/broker', 'rocketmq-broker'],
   ['namesrv', 'apps/namesrv', 'rocketmq-namesrv'],
+  ['serve', 'apps/console', 'rocketmq'],
   ['*', 'apps/console', 'rocketmq'],
 ];
 for (const [word, workspace, name] of programs) {
