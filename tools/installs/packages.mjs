@@ -4,7 +4,8 @@
 // as CommonJS, a health route, the contract specs of the Nest layer and Apache's Java client, and checks the license and the pages of each README.
 // Usage: node tools/installs/packages.mjs              what continuous integration runs: one case of each kind
 //        node tools/installs/packages.mjs <pattern>    only the checks whose names match, such as `tutorial` or `pnpm`
-//        TEST_BREADTH=release node tools/installs/packages.mjs  the other cases: more versions, forms and package managers, the separate packages, and publishing
+//        TEST_BREADTH=release node tools/installs/packages.mjs  the other cases: more versions, forms and package managers, the separate packages, publishing,
+//                                                               the page on production, and restarts of `rocketmq serve` under traffic
 import { copyFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -27,12 +28,15 @@ import { generators, runGenerators } from './packages/generators.mjs';
 import { filesOf } from './packages/imports.mjs';
 import { installsFullPackage, serversWay } from './packages/installs.mjs';
 import { runJavaClient } from './packages/java-client.mjs';
+import { runProduction } from './packages/production.mjs';
 import { compile, emptyProject, nestOf, project, run, runContract, withoutSlowStart } from './packages/projects.mjs';
 import { runRegistry } from './packages/registry.mjs';
 import { checkRelease, compareWithWorkspaces, makeRelease, tarballName } from './packages/release-files.mjs';
+import { runRestarts } from './packages/restarts.mjs';
+import { runServe } from './packages/serve.mjs';
 import { environmentWith } from './packages/toolchain.mjs';
 import { runTrustedPublishing } from './packages/trusted-publishing.mjs';
-import { createApplication, runTutorial } from './packages/tutorial.mjs';
+import { createApplication, runTutorial, writeShop } from './packages/tutorial.mjs';
 
 const libraries = ['libs/rocketmq-core', 'libs/nest-rocketmq'];
 /** The servers and their library, which are ES modules only. */
@@ -133,7 +137,9 @@ async function checkApplication(application, at) {
   const env = await environmentWith(application);
   const { path, line } = await runApplication(join(folder, `application-${at}`), application, { env, release });
   const isFull = installsFullPackage(application.way);
-  const lines = [line, await runGateway(path, isFull || ['git', 'rootTarball'].includes(application.way))];
+  const hasAllParts = isFull || ['git', 'rootTarball'].includes(application.way);
+  const lines = [line, await runGateway(path, hasAllParts)];
+  if (hasAllParts) lines.push(await runServe(path, env));
   if (isFull) lines.push(await runFull(path, env));
   if (application.platform === 'express') lines.push(await runService(path));
   if (application.terminus !== undefined) lines.push(await runHealth(path));
@@ -161,6 +167,18 @@ async function checkWithNpm() {
 }
 
 const checkWithPnpm = async () => (await followTutorial('pnpm')).lines.join('\n');
+
+async function checkProduction() {
+  const collector = await startCollector();
+  const tools = { manager: 'npm', env: { ...(await environmentWith({ node: TUTORIAL_NODE })), OBSERVE_ENDPOINT: collector.url } };
+  try {
+    const shop = await createApplication(join(folder, 'production'), fullTarball, tools);
+    await writeShop(shop, tools);
+    return await runProduction(shop, fullTarball, tools.env);
+  } finally {
+    collector.stop();
+  }
+}
 
 /** Checks that a service that only uses the client loads no server. Consumers share the layer `filter`, to evaluate each other's SQL92. */
 async function checkClient(path) {
@@ -255,6 +273,8 @@ async function releaseChecks() {
     ...named('application', furtherApplications, checkApplication),
     ...named('contract', furtherCombinations, (row, at) => contract(row, at, vitest)),
     ['tutorial pnpm', checkWithPnpm],
+    ['production page', checkProduction],
+    ['restarts', async () => runRestarts(join(folder, 'restarts'), fullTarball, await environmentWith())],
     ['separate', () => checkSeparate(workspaces)],
     ['console', checkConsole],
     ['lint full', judgeFurtherParts],

@@ -55,12 +55,21 @@ export class Terminal {
     }
   }
 
+  /** Waits for texts that several programs print in any order. */
+  async showsAll(...texts) {
+    const from = this.#readUpTo;
+    for (const text of texts) {
+      this.#readUpTo = from;
+      await this.shows(text);
+    }
+  }
+
   async succeeds() {
     assert.equal(await this.exitCode, 0, `${this.command} failed:\n${this.#output}`);
   }
 
-  async stop() {
-    this.#signal('SIGINT');
+  async stop(signal = 'SIGINT') {
+    this.#signal(signal);
     await this.exitCode;
   }
 

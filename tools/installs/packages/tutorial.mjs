@@ -16,8 +16,10 @@ const NEST_NEW = `node "${resolve('node_modules/@nestjs/cli/bin/nest.js')}" new 
 /** Vitest's default limits of a few seconds are too short for a busy machine. */
 const PATIENT = `-- --hookTimeout ${TIMEOUT_MS} --testTimeout ${TIMEOUT_MS}`;
 
+export const blocksOf = (markdown) => [...markdown.matchAll(/^```(\w*)\n([^]*?)^```$/gm)].map(([, language, text]) => ({ language, text }));
+
 const page = readFileSync('docs/start.md', 'utf8');
-const blocks = [...page.matchAll(/^```(\w*)\n([^]*?)^```$/gm)].map(([, language, text]) => ({ language, text }));
+const blocks = blocksOf(page);
 /** The page has such a block for each package manager. */
 const createsApplication = ({ text }) => text.includes(' --package-manager ');
 
@@ -97,6 +99,12 @@ class Reader {
     this.terminals.push(new Terminal(typedWith(this.#manager, command), options));
     return this.terminals.at(-1);
   }
+}
+
+/** Writes the code of the tutorial into the result of `createApplication`, and runs none of its commands. */
+export async function writeShop(application, tools) {
+  const reader = new Reader(application, tools);
+  for (const { language, text } of blocks) if (['ts', 'diff'].includes(language)) await reader.follow(language, text);
 }
 
 /** Asks for what the page of the console at the tutorial's link shows: the last order, and no other. */
