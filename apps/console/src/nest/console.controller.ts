@@ -32,7 +32,7 @@ export function declareRoutes(controller: Type, adapter: AbstractHttpAdapter): v
 }
 
 /** A controller, because guards do not run for middleware. Each mount has a class, because Nest stores path and guards on the class. */
-export function consoleController(path: string, guards: readonly Guard[]): Type {
+export function consoleController(path: string, guards: readonly Guard[], metadata: object): Type {
   @Controller({ path, version: VERSION_NEUTRAL })
   @UseGuards(...guards)
   class RocketMQConsoleController {
@@ -45,5 +45,8 @@ export function consoleController(path: string, guards: readonly Guard[]): Type 
       return this.handler.handle(incoming, 'raw' in response ? response.raw : response, mount);
     }
   }
+  // A guard may read the class or the handler.
+  for (const target of [RocketMQConsoleController, Reflect.get(RocketMQConsoleController.prototype, 'serve') as object])
+    for (const key of Reflect.ownKeys(metadata)) Reflect.defineMetadata(key, Reflect.get(metadata, key), target);
   return RocketMQConsoleController;
 }

@@ -24,6 +24,8 @@ export interface ConsoleMountOptions {
   readonly path?: string;
   /** Decides who reaches the page and its API. Without a guard, only users of the cluster have access; global guards run but do not count. */
   readonly guard?: Guard | readonly Guard[];
+  /** The metadata of the console's routes, as `SetMetadata` would set it. A global guard can recognize the console by it. */
+  readonly metadata?: Readonly<Record<string | symbol, unknown>>;
   /** The modules that export what the guard and the factory inject. */
   readonly imports?: ModuleMetadata['imports'];
 }
@@ -41,13 +43,14 @@ export class RocketMQConsoleModule implements NestModule, OnApplicationBootstrap
     @Inject(HttpAdapterHost) private readonly host: HttpAdapterHost,
   ) {}
 
-  static forRoot({ path, guard, imports, ...options }: RocketMQConsoleOptions): DynamicModule {
-    return RocketMQConsoleModule.forRootAsync({ path, guard, imports, useFactory: () => options });
+  static forRoot({ path, guard, metadata, imports, ...options }: RocketMQConsoleOptions): DynamicModule {
+    return RocketMQConsoleModule.forRootAsync({ path, guard, metadata, imports, useFactory: () => options });
   }
 
   static forRootAsync({
     path = 'rocketmq',
     guard = [],
+    metadata = {},
     imports = [],
     inject = [],
     useFactory,
@@ -57,7 +60,7 @@ export class RocketMQConsoleModule implements NestModule, OnApplicationBootstrap
     if (!guards.every(isGuard)) throw new InvalidInput('guard', 'guard must be a class or an object with a canActivate method');
     const create = async (modules: ModulesContainer, ...injected: unknown[]) => {
       const options = await useFactory(...injected);
-      const misplaced = ['path', 'guard'].find((name) => name in options);
+      const misplaced = ['path', 'guard', 'metadata'].find((name) => name in options);
       if (misplaced !== undefined) throw new InvalidInput(misplaced, `${misplaced} must be set alongside useFactory, not returned from it`);
       const connection = await connectionIn(modules, options.connection);
       return createConsole({
@@ -68,7 +71,7 @@ export class RocketMQConsoleModule implements NestModule, OnApplicationBootstrap
         outboxes: () => outboxesIn(modules),
       });
     };
-    const controller = consoleController(path, guards);
+    const controller = consoleController(path, guards, metadata);
     return {
       module: RocketMQConsoleModule,
       imports,

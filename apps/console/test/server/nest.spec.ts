@@ -7,9 +7,10 @@ import {
   Inject,
   Injectable,
   type NestApplicationOptions,
+  UnauthorizedException,
   VersioningType,
 } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
+import { APP_GUARD, NestFactory, Reflector } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { RocketMQTestingModule } from 'nest-rocketmq/testing';
 import { LoopbackGuard, RocketMQConsoleModule } from '../../src/nest/index.js';
@@ -22,6 +23,18 @@ class TokenGuard implements CanActivate {
 
   canActivate(context: ExecutionContext): boolean {
     return context.switchToHttp().getRequest<IncomingMessage>().headers.token === this.token;
+  }
+}
+
+/** The global guard of Nest's manual, which requires a bearer token unless a route is marked as public. */
+@Injectable()
+class BearerGuard implements CanActivate {
+  constructor(@Inject(Reflector) private readonly reflector: Reflector) {}
+
+  canActivate(context: ExecutionContext): boolean {
+    const marks = this.reflector.getAll<unknown[]>('isPublic', [context.getHandler(), context.getClass()]);
+    if (marks.every((mark) => mark === true)) return true;
+    throw new UnauthorizedException();
   }
 }
 
@@ -62,6 +75,23 @@ describe('the console in a Nest application', () => {
     expect(await new ApiClient(url, { token: 'sesame' }).raw('')).toMatchObject({ status: 302, headers: { location: './mq/' } });
     await api.call('POST topic', { topic: 'orders', readQueueNums: 1, writeQueueNums: 1 });
     await api.call('DELETE topic', { topic: 'orders' });
+  });
+
+  it('passes a global guard by its metadata, and stays behind its own guard', async () => {
+    fixture = await ConsoleFixture.start();
+    const mount = { ...fixture.options, guard: TokenGuard, imports: [tokenModule] };
+    const metadata = { isPublic: true };
+    const url = await listen([
+      { module: class AuthModule {}, providers: [{ provide: APP_GUARD, useClass: BearerGuard }] },
+      RocketMQConsoleModule.forRoot({ ...mount, metadata }),
+      RocketMQConsoleModule.forRoot({ ...mount, path: 'unmarked' }),
+      RocketMQConsoleModule.forRoot({ ...fixture.options, path: 'unguarded', metadata }),
+    ]);
+    const statusOf = async (path: string, token: string) => (await new ApiClient(url, { token }).raw(path)).status;
+    for (const page of ['', 'api/topics']) {
+      expect([await statusOf(`/rocketmq/${page}`, 'sesame'), await statusOf(`/rocketmq/${page}`, 'wrong')]).toEqual([200, 403]);
+      expect([await statusOf(`/unmarked/${page}`, 'sesame'), await statusOf(`/unguarded/${page}`, 'sesame')]).toEqual([401, 403]);
+    }
   });
 
   it('shows the test broker instead of the configured cluster under RocketMQTestingModule.override()', async () => {
