@@ -63,6 +63,14 @@ const LONG_DELAY_REMEDY =
   "The delay exceeds the broker's timerMaxDelaySec (3 days by default): raise that setting, or use the nest-rocketmq outbox, " +
   'which holds a message until the broker can accept it';
 
+/** Apache's remarks for requests that a setting forbids, none of which names the setting. */
+const settingRemedies: readonly (readonly [remark: RegExp, remedy: string])[] = [
+  [/to filter message by SQL92$/, "Set enablePropertyFilter=true in the broker's settings"],
+  [/^recall failed, operation is forbidden$/, "Set recallMessageEnable=true in the broker's settings"],
+  [/^timer message illegal/, LONG_DELAY_REMEDY],
+  [/the broker's disk is full/, "The disk counts as full above the broker's diskSpaceWarningLevelRatio (90 % by default)"],
+];
+
 /** The remark of a refusal, with its likely cause where the server names only a number. */
 export function refusalText({ code, remark = 'no remark' }: Refusal): string {
   // Every name server and proxy answers this request, which asks for the route of a topic.
@@ -72,8 +80,8 @@ export function refusalText({ code, remark = 'no remark' }: Refusal): string {
     const remedy = 'connect to the name servers instead of a proxy, or upgrade the brokers to RocketMQ 5';
     return `${remark.trim()}. Apache's proxy supports only sending and consuming, and older brokers do not implement every request: ${remedy}`;
   }
-  if (remark.endsWith('to filter message by SQL92')) return `${remark}. Set enablePropertyFilter=true in the broker's settings`;
-  if (remark.startsWith('timer message illegal')) return `${remark}. ${LONG_DELAY_REMEDY}`;
+  const [, remedy] = settingRemedies.find(([pattern]) => pattern.test(remark)) ?? [];
+  if (remedy !== undefined) return `${remark.replace(/\.$/, '')}. ${remedy}`;
   // The whole remark of Apache's proxy. As Java: DefaultTopicMessageTypeValidator.
   const type = /^TopicMessageType validate failed, .* actual type is (\w+)$/.exec(remark)?.[1];
   if (type !== undefined) return `${remark}. Create a topic with message.type=${type} for such messages`;

@@ -411,7 +411,9 @@ describe('MessageStore on the real disk', () => {
     await store.open();
     await store.close();
     const other = makeStore(files, { ...config(), mappedFileSizeCommitLog: 32 * 1024 });
-    await expect(other.open()).rejects.toThrow(/commitlog\/0{20} at 65536: the file is 65536 bytes long, but the configured size is 32768/);
+    await expect(other.open()).rejects.toThrow(
+      /commitlog\/0{20} at 65536: the file is 65536 bytes long, but the configured size is 32768 \(mappedFileSizeCommitLog\)/,
+    );
     expect(smallStoreConfig().mappedFileSizeCommitLog).toBe(4096);
   });
 });

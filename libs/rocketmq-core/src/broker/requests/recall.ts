@@ -64,7 +64,8 @@ export function recallMessage(options: RecallMessageOptions): Handler<typeof Rec
 }
 
 function checkBroker({ config, clock }: RecallMessageOptions): void {
-  if (!config.recallMessageEnable) refuse(ResponseCode.NO_PERMISSION, 'operation is forbidden');
+  if (!config.recallMessageEnable)
+    refuse(ResponseCode.NO_PERMISSION, "operation is forbidden. Set recallMessageEnable=true in the broker's settings");
   const isTooEarly = clock.now() < config.startAcceptSendRequestTimeStamp;
   const isShut = !isWriteable(config.brokerPermission) && !config.allowRecallWhenBrokerNotWriteable;
   if (isTooEarly || isShut) refuse(ResponseCode.SERVICE_NOT_AVAILABLE, 'broker service not available');

@@ -1,7 +1,8 @@
 import { isPromise, messageOf } from '../../base/index.js';
-import { decodeBatchBody, propertyOf, PropertyName, SysFlag, TRACE_TOPIC } from '../../protocol/index.js';
+import { decodeBatchBody, propertyOf, ResponseCode, PropertyName, SysFlag, TRACE_TOPIC } from '../../protocol/index.js';
 import { type Clock, Cooldown, type Logger, Loop } from '../../runtime/index.js';
 import { verdictsOf } from '../consumer/push/delivery/verdicts.js';
+import { isSendFailed } from '../errors.js';
 import { within } from '../instance/deadline.js';
 import type { BatchListener, BatchResult, ConsumeContext, ReceivedMessage } from '../message-types.js';
 import { checkMessage, type Payload, singlePayload } from '../producer/outgoing.js';
@@ -201,7 +202,9 @@ export class MessageTracer implements Tracer {
   private lose(count: number, error: unknown): void {
     this.lost += count;
     if (this.lost === 0 || !this.warnings.tryStart()) return;
-    this.parts.logger.log('warn', 'message traces were lost', { topic: this.topic, records: this.lost, error: messageOf(error) });
+    const lacksTopic = isSendFailed(error) && (error.reason === 'unavailable' || error.responseCode === ResponseCode.TOPIC_NOT_EXIST);
+    const remedy = lacksTopic && this.topic === TRACE_TOPIC ? '. A broker has this topic only with traceTopicEnable=true' : '';
+    this.parts.logger.log('warn', 'message traces were lost', { topic: this.topic, records: this.lost, error: messageOf(error) + remedy });
     this.lost = 0;
   }
 }

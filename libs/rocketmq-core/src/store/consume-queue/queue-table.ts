@@ -117,7 +117,13 @@ export class QueueTable {
     return new ConsumeQueue(
       topic,
       queueId,
-      new SegmentList({ files: this.options.files, handles: this.handles, folder, segmentSize: this.fileSize }),
+      new SegmentList({
+        files: this.options.files,
+        handles: this.handles,
+        folder,
+        segmentSize: this.fileSize,
+        sizeSetting: 'mappedFileSizeConsumeQueue',
+      }),
     );
   }
 

@@ -82,7 +82,8 @@ export class DiskWatchLoop {
     if (pressure === 'full') {
       const folder = commitLog >= consumeQueue ? folders.commitLog : folders.consumeQueue;
       const hasReserve = this.isRetentionHeld && share < (1 + this.limit('diskSpaceWarningLevelRatio')) / 2;
-      health.diskFull(`the disk that contains ${folder} is full: ${(share * 100).toFixed(1)} % used`, hasReserve);
+      const remedy = 'Free some space, raise diskSpaceWarningLevelRatio, or set diskSpaceAmpleSize';
+      health.diskFull(`the disk that contains ${folder} is full: ${(share * 100).toFixed(1)} % used. ${remedy}`, hasReserve);
     } else {
       health.diskHasRoom();
       // The filler stops at the first write that fails for lack of space.

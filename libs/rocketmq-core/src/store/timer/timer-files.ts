@@ -89,7 +89,8 @@ export class TimerFiles {
   constructor(private readonly options: TimerFilesOptions) {
     const { files, root, logFileSize, precisionMs, rollWindowSlots, slotsTotal = WHEEL_SLOTS } = options;
     const handles = new HandleCache(files, LOG_HANDLES_MAX);
-    this.log = new TimerLog(new SegmentList({ files, handles, folder: `${root}/timerlog`, segmentSize: logFileSize }));
+    const size = { segmentSize: logFileSize, sizeSetting: 'mappedFileSizeTimerLog' };
+    this.log = new TimerLog(new SegmentList({ files, handles, folder: `${root}/timerlog`, ...size }));
     this.units = new UnitReader(this.log);
     this.wheel = new TimerWheel({ files, clock: options.clock, path: `${root}/timerwheel`, precisionMs, slotsTotal });
     this.checkpoint = new TimerCheckpointFile(files, `${root}/config/timercheck`);
