@@ -40,6 +40,8 @@ export class ConsumerOrchestrator {
         const kind = `connection ${name} failed to start`;
         const text = `${kind}; retrying in ${delayMs} ms`;
         repeatedLog.write({ context: ConsumerOrchestrator.name, level: 'warn', text, fields: { error: messageOf(error) }, kind });
+        // With `bufferLogs`, Nest prints nothing until the start has ended, which may be a minute away.
+        if (options.startup !== 'background') Logger.flush();
       },
       onTimeout: (timeoutMs) => this.logger.error(`connection ${name} did not start within ${timeoutMs} ms (startupTimeoutMs)`),
       onBackgroundFailure: (error) => {

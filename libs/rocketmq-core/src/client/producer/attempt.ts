@@ -56,6 +56,8 @@ export function suggestsFailover(attempt: Attempt): boolean {
 /** Whether the attempt found its broker or the name servers stopped, starting or silent. */
 export function suggestsAbsence(attempt: Attempt): boolean {
   if (attempt.kind !== 'refused') return suggestsFailover(attempt);
+  // Only our broker says so clearly. Apache has one remark for a full disk, a slave and a store that is shutting down.
+  if (attempt.remark?.startsWith('the disk that contains') === true) return false;
   return attempt.code === ResponseCode.GO_AWAY || (suggestsFailover(attempt) && !isThrottling(attempt));
 }
 

@@ -45,7 +45,10 @@ export class Backoff {
     const goesOn = await (keyed === undefined ? this.pauses(progress, destination) : this.pausesInOrder(progress, keyed, destination));
     if (!goesOn) return false;
     progress.pauses += 1;
-    progress.isOvertaken = keyed?.isOvertaken === true;
+    // A later send that got through before the connection was lost has shared it with this one. Our broker has then stored this one first, and
+    // Apache's keeps no order among the requests that it handles together.
+    const sharedConnection = destination !== undefined && progress.wasCutOff;
+    progress.isOvertaken = keyed?.isOvertaken === true && !sharedConnection;
     return !progress.isOvertaken;
   }
 

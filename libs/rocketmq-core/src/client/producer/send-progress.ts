@@ -55,6 +55,8 @@ export class SendProgress {
   lacksRoute = false;
   /** Whether the send has given up because a later one with its key got through. */
   isOvertaken = false;
+  /** Whether a connection was lost while a request of the send was on it. */
+  wasCutOff = false;
   probes: string | undefined;
   private unanswered = 0;
   private last: Attempt | undefined;
@@ -92,7 +94,9 @@ export class SendProgress {
     this.last = attempt;
     if (attempt.kind === 'stored') this.stored = attempt.stored;
     if (mayHaveStored(attempt, this.payload)) this.possibleCopies += 1;
-    if (attempt.kind === 'broken' && attempt.sent && attempt.error.reason === 'timeout') this.unanswered += 1;
+    if (attempt.kind !== 'broken' || !attempt.sent) return;
+    if (attempt.error.reason === 'timeout') this.unanswered += 1;
+    if (attempt.error.reason === 'connection') this.wasCutOff = true;
   }
 
   /** Gives the attempt after a wait its own time. That time doubles with each unanswered request, because a slow broker stores every one of them. */
