@@ -99,6 +99,15 @@ export class SendProgress {
     if (attempt.error.reason === 'connection') this.wasCutOff = true;
   }
 
+  /** Whether an attempt may begin. Under `waitForBrokerMs`, neither a silent broker nor a busy event loop uses up the time of the send. */
+  hasTimeAt(nowMs: number, timeoutMs: number): boolean {
+    if (nowMs >= this.deadlineMs && nowMs < (this.waitEndMs ?? -Infinity)) {
+      this.hasWaited = true;
+      this.renew(nowMs, timeoutMs);
+    }
+    return nowMs < this.deadlineMs;
+  }
+
   /** Gives the attempt after a wait its own time. That time doubles with each unanswered request, because a slow broker stores every one of them. */
   renew(nowMs: number, timeoutMs: number): void {
     if (this.waitEndMs === undefined || this.hints.isTimeoutFinal === true) return;

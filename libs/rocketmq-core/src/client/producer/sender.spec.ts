@@ -69,6 +69,26 @@ const lost = (sent: boolean) => new OperationFailed('connection', 'lost', { sent
 const [V4_9_7, V5_0_0] = [407, 413];
 
 describe('Sender', () => {
+  it('with waitForBrokerMs, gives each attempt its time on a busy event loop, and twice as much after each unanswered one', async () => {
+    const late = new OperationFailed('timeout', 'late', { sent: true });
+    const { sender, payload, limits, clock, sent } = create([lost(false), late]);
+    let nowMs = 0;
+    clock.monotonic = () => (nowMs += 5000);
+    expect(await sender.send(payload, 'any', { ...limits, waitForBrokerMs: 600_000 })).toMatchObject({ status: 'SEND_OK' });
+    expect(sent.map((one) => one.limits.timeoutMs)).toEqual([3000, 3000, 6000]);
+  });
+
+  it.each<[string, Step, Partial<ProducerOptions>]>([
+    ['a full disk', { code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: 'the disk that contains /store is full: 95.0 % used' }, {}],
+    ['a missing permission', ResponseCode.NO_PERMISSION, {}],
+    ['a lost response, if retries are off', lost(true), { retryTimesWhenSendFailed: 0 }],
+  ])('with waitForBrokerMs, does not wait after %s', async (_, step, options) => {
+    const { sender, payload, limits, failure } = create([step], options);
+    expect(await failure(sender.send(payload, (queues) => queues[0], { ...limits, waitForBrokerMs: 600_000 }))).toMatchObject({
+      attempts: 1,
+    });
+  });
+
   it('names the group of a retry topic as the producer group, by which Apache 4.9 and 5.3.3 judge the send', async () => {
     const { sender, payloadOf, limits, sent } = create([]);
     for (const topic of ['%RETRY%billing', 'T']) await sender.send(payloadOf({ topic }), 'any', limits);
