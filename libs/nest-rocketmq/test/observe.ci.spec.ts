@@ -221,6 +221,23 @@ it('runs a listener on a provider, and warns once, if the generator of trace ids
   expect(warnings.filter((text) => text.includes('traceIdGenerator'))).toEqual([expect.stringContaining('is not traced')]);
 });
 
+it('calls the generator of trace ids once for each call, and reports the call under that id', async () => {
+  const seen: string[] = [];
+  @Injectable()
+  class Worker {
+    constructor(@Inject(TracerService) private readonly tracer: TracerService) {}
+    @RocketMQListener(on('counted'))
+    work() {
+      seen.push(String(this.tracer.currentTraceId()));
+    }
+  }
+  let count = 0;
+  const traceIdGenerator = () => String((count += 1));
+  const { snapshots, complaints } = await observed({ providers: [Worker], traceIdGenerator }, ['counted', 'counted']);
+  expect((await snapshots.atLeast(2)).map(({ ti }) => ti).toSorted()).toEqual(['1', '2']);
+  expect([seen, complaints]).toEqual([['1', '2'], []]);
+});
+
 it('reports a request and all local listeners of its event, under the id of the request', async () => {
   const [begun, answered] = [new Arrivals<string | undefined>(), signal()];
   const inGroup = (group: string) => RocketMQListener({ ...on('placed'), group });

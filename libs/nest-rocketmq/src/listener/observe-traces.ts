@@ -18,7 +18,7 @@ interface Snapshot {
 }
 
 interface Registry {
-  readonly traceSnapshots: Map<unknown, Snapshot>;
+  traceSnapshots: Map<unknown, Snapshot>;
   internalStartTraceStep(key: string, className: string, method: string): string | undefined;
   internalEndTraceStep(...step: [key: string, label: string, className: string, method: string, id: unknown, error: unknown]): void;
   abandonTrace(key: string): void;
@@ -29,7 +29,6 @@ interface Agent {
   readonly operationTraceRegistry: Registry;
   readonly options: {
     readonly traceIdKey: string;
-    traceIdGenerator(context: RocketMQContext): unknown;
     readonly rpc?: { getUserId?(transportId: symbol, context: RocketMQContext): unknown };
   };
 }
@@ -39,7 +38,7 @@ const REGISTRY_MEMBERS = ['traceSnapshots', 'internalStartTraceStep', 'internalE
 function isAgent(instance: unknown): instance is Agent {
   const { asyncLocalStorage, operationTraceRegistry: registry, options } = Object(instance) as Partial<Agent>;
   const hasRegistry = registry !== undefined && REGISTRY_MEMBERS.every((name) => name in registry);
-  return hasRegistry && asyncLocalStorage !== undefined && typeof options?.traceIdGenerator === 'function';
+  return hasRegistry && asyncLocalStorage !== undefined && options?.traceIdKey !== undefined;
 }
 
 /** The open traces of an application that uses @nestjs/observe. */
@@ -53,27 +52,21 @@ export class ObserveTraces {
   }
 
   /**
-   * Calls the start hook, and moves the trace that it opens to a key of its own. The hook would overwrite an open trace with the same id, so that
-   * one is set aside until the hook calls back, which it does synchronously.
+   * Calls the start hook, and moves the trace that it opens to a key of its own. The hook would overwrite an open trace with the same id, so it sees
+   * an empty registry until it calls back, which it does synchronously.
    * @param run gets the key, or undefined if the hook is not Observe's
    */
-  open(context: RocketMQContext, start: (done: () => Promise<void>) => void, run: (key: string | undefined) => Promise<void>): void {
-    const { traceSnapshots } = this.agent.operationTraceRegistry;
-    const id = this.agent.options.traceIdGenerator(context);
-    let other = traceSnapshots.get(id);
-    traceSnapshots.delete(id);
-    const restore = () => {
-      if (other !== undefined) traceSnapshots.set(id, other);
-      other = undefined;
-    };
+  open(start: (done: () => Promise<void>) => void, run: (key: string | undefined) => Promise<void>): void {
+    const registry = this.agent.operationTraceRegistry;
+    const [all, opened] = [registry.traceSnapshots, new Map<unknown, Snapshot>()];
+    registry.traceSnapshots = opened;
     try {
       start(() => {
-        const key = this.moveCurrentTrace();
-        restore();
-        return run(key);
+        registry.traceSnapshots = all;
+        return run(this.adoptCurrentTrace(opened));
       });
     } finally {
-      restore();
+      registry.traceSnapshots = all;
     }
   }
 
@@ -108,16 +101,14 @@ export class ObserveTraces {
     storage.run(new Map(storage.getStore()).set(options.traceIdKey, key), end);
   }
 
-  private moveCurrentTrace(): string | undefined {
-    const { asyncLocalStorage, operationTraceRegistry, options } = this.agent;
-    const { traceSnapshots } = operationTraceRegistry;
+  private adoptCurrentTrace(opened: ReadonlyMap<unknown, Snapshot>): string | undefined {
+    const { asyncLocalStorage, operationTraceRegistry: registry, options } = this.agent;
     const store = asyncLocalStorage.getStore();
     if (store === undefined) return undefined;
     const [id, key] = [store.get(options.traceIdKey), randomUUID()];
-    const snapshot = traceSnapshots.get(id);
-    traceSnapshots.delete(id);
+    const snapshot = opened.get(id);
     // A generator that was written for HTTP requests may find no id, and Observe records nothing without one.
-    if (snapshot !== undefined && Boolean(id)) traceSnapshots.set(key, snapshot);
+    if (snapshot !== undefined && Boolean(id)) registry.traceSnapshots.set(key, snapshot);
     store.set(REGISTRY_KEY, key);
     return key;
   }

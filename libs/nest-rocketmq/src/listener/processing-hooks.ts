@@ -60,7 +60,7 @@ export class HookRunner {
       const runOnce = (key?: string) => (finished ??= runToEnd(key));
       try {
         if (this.traces === undefined) start(transportId, context, () => runOnce());
-        else this.traces.open(context, (done) => start(transportId, context, done), runOnce);
+        else this.traces.open((done) => start(transportId, context, done), runOnce);
       } catch (error) {
         if (!this.survivesStartError) throw error;
         this.warnUntraced(context, error);
