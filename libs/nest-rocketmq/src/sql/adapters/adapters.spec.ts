@@ -7,6 +7,7 @@ import { EventEmitter } from 'node:events';
 import pg from 'pg';
 import { watchOf } from '../../unit-of-work/transaction-watch.js';
 import { TransactionRunner } from '../runner/transaction-runner.js';
+import { watchCommit } from './commit-watch.js';
 import { drizzleAdapter } from './drizzle.js';
 import { mysql2Adapter } from './mysql2.js';
 import { pgAdapter } from './pg.js';
@@ -41,6 +42,41 @@ describe('the adapters on a pool of pg', () => {
     await expect(adapterOn(pool).transaction(fail)).rejects.toBe(failure);
     pool.emit('acquire', client);
     expect(() => client.emit('error', failure)).not.toThrow();
+  });
+});
+
+describe('the clients that a pool of pg lends', () => {
+  class Client extends EventEmitter {
+    readonly connectionParameters = {};
+    readonly texts: string[] = [];
+    query(text: string) {
+      return Promise.resolve(this.texts.push(text));
+    }
+  }
+  function lent() {
+    const [pool, first, second] = [new pg.Pool(), new Client(), new Client()];
+    pgAdapter(pool).guard?.intercept(() => undefined, watchOf(pool));
+    for (const client of [first, second]) pool.emit('acquire', client);
+    return [first, second] as const;
+  }
+  const addStep = (client: Client) => watchCommit(client)?.set(client, { run: async (query) => void (await query('the step')) });
+
+  it('run a borrowed query method on its receiver, even while the lender waits for its COMMIT', async () => {
+    const [first, second] = lent();
+    await first.query.call(second, 'SELECT 1');
+    addStep(first);
+    await first.query.call(second, 'COMMIT');
+    expect([first.texts, second.texts]).toEqual([[], ['SELECT 1', 'COMMIT']]);
+  });
+
+  it('take the steps before one COMMIT without a second wrapper around their query method', async () => {
+    const [client] = lent();
+    const wrapper: unknown = Reflect.get(client, 'query');
+    addStep(client);
+    expect(Reflect.get(client, 'query')).toBe(wrapper);
+    await Promise.all([client.query('COMMIT'), client.query('SELECT 1')]);
+    await client.query('COMMIT');
+    expect(client.texts).toEqual(['the step', 'COMMIT', 'SELECT 1', 'COMMIT']);
   });
 });
 

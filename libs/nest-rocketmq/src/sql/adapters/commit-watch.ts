@@ -1,10 +1,11 @@
-// Gives steps before COMMIT to a transaction that the application has opened itself. The methods that can end the transaction are replaced on its
-// connection object, and restored when it ends. The messages are in the table either way: a COMMIT that is missed here costs only their order.
-import { called, textOf, wrapMethod } from './pools.js';
+// Gives steps before COMMIT to a transaction that the application has opened itself. The methods that can end the transaction are taken over on its
+// connection object until it ends. The messages are in the table either way: a COMMIT that is missed here costs only their order.
+import { called, textOf } from './pools.js';
 import type { DatabaseDialect, Query } from '../base/database-adapter.js';
 import type { CommitSteps } from '../base/dialect.js';
 import { parseStatement, type StatementKind } from '../base/statement-classifier.js';
-import { isClsTransaction, rootOf, type Transaction } from './sequelize-cls.js';
+import { endingOf, isClsTransaction, rootOf, type Transaction } from './sequelize-cls.js';
+import { sharedMethodOf } from './shared-methods.js';
 
 type Method = (...args: unknown[]) => unknown;
 type Call = (name: string, ...args: unknown[]) => Promise<unknown>;
@@ -60,12 +61,13 @@ const typeOrm = (runner: { readonly transactionDepth?: number }): Library => ({
 });
 
 function ofSequelize(transaction: Transaction): readonly [object, Library] {
+  const ending = endingOf(transaction);
   const library: Library = {
     methods: ['commit', 'rollback'],
     effectOf: (method) => (method === 'commit' ? 'commit' : 'end'),
     query: (_, text, values) => called((done) => transaction.connection.query(text, values, done)),
     rollback: (call) => call('rollback'),
-    beforeRelease: (listener) => wrapMethod(transaction, 'cleanup', (cleanup) => (listener(), cleanup())),
+    beforeRelease: (listener) => void (ending.beforeRelease = listener),
   };
   return [transaction, library];
 }
@@ -97,12 +99,26 @@ function later(turn: Promise<unknown>, args: readonly unknown[], run: () => unkn
   return undefined;
 }
 
+/** @returns the function that restores the property */
+function replace(connection: object, name: PropertyKey, value: unknown): () => unknown {
+  const own = Reflect.getOwnPropertyDescriptor(connection, name);
+  Reflect.defineProperty(connection, name, { value, configurable: true, writable: true });
+  return () => (own === undefined ? Reflect.deleteProperty(connection, name) : Reflect.defineProperty(connection, name, own));
+}
+
+/** @returns the function that ends the detour */
+function divert(connection: object, name: string, detour: Method): () => unknown {
+  const shared = sharedMethodOf(connection, name);
+  if (shared === undefined) return replace(connection, name, detour);
+  shared.detour = detour;
+  return () => (shared.detour = undefined);
+}
+
 function watch(connection: object, library: Library): CommitSteps {
   const steps: CommitSteps = new Map();
   const methods = connection as Record<string, Method | undefined>;
   const names = library.methods.filter((name) => typeof methods[name] === 'function');
-  const originals = new Map(names.map((name) => [name, methods[name]]));
-  const own = new Map([...names, STEPS].map((name) => [name, Reflect.getOwnPropertyDescriptor(connection, name)]));
+  const originals = new Map(names.map((name) => [name, sharedMethodOf(connection, name)?.direct ?? methods[name]]));
   const original = (name: string, args: unknown[]) => (originals.get(name) ?? methods[name])?.apply(connection, args);
   const call: Call = async (name, ...args) => await original(name, args);
   const resets = new Set<string>();
@@ -112,11 +128,7 @@ function watch(connection: object, library: Library): CommitSteps {
   };
   library.beforeRelease?.(reset);
   let committing: Promise<unknown> | undefined;
-  const restore = () => {
-    for (const [name, descriptor] of own)
-      if (descriptor === undefined) Reflect.deleteProperty(connection, name);
-      else Reflect.defineProperty(connection, name, descriptor);
-  };
+  const restore = () => restorers.splice(0).forEach((undo) => undo());
   const runSteps = async () => {
     try {
       for (const step of steps.values()) await step.run(query);
@@ -140,10 +152,10 @@ function watch(connection: object, library: Library): CommitSteps {
     committing = done.catch(() => undefined);
     return result;
   };
-  const replace = (name: PropertyKey, value: unknown) =>
-    Reflect.defineProperty(connection, name, { value, configurable: true, writable: true });
-  for (const name of names) replace(name, (...args: unknown[]) => intercept(name, args));
-  replace(STEPS, steps);
+  const restorers = [
+    replace(connection, STEPS, steps),
+    ...names.map((name) => divert(connection, name, (...args) => intercept(name, args))),
+  ];
   return steps;
 }
 

@@ -25,7 +25,7 @@ interface DrizzleTransaction {
 
 interface Driver {
   guard(client: unknown, root: Participant): { readonly client: unknown; readonly connection: GuardedConnection } | undefined;
-  intercept(pool: object, find: FindTransaction): void;
+  intercept(pool: object, find: FindTransaction, watch: TransactionWatch): void;
 }
 
 const viewed = (connection: GuardedConnection, root: Participant) => ({ client: connection.view(root), connection });
@@ -113,7 +113,7 @@ function guardOf<Tx>(driver: Driver, pool: object, given: object, query: Databas
       return { client: opened, connection: guarded.connection };
     },
     intercept: (find, watch) => {
-      driver.intercept(pool, find);
+      driver.intercept(pool, find, watch);
       watchPoolStatements(pool, watch);
       interceptTransactions(db as DrizzleTransaction, find, watch);
       if (given !== db) interceptReplicaReads(given, db, find);

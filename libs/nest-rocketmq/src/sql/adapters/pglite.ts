@@ -1,5 +1,7 @@
+import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
-import { override, withPlaceholders } from './pools.js';
+import { overlay, override, withPlaceholders } from './pools.js';
+import { noteStatements } from './statement-watch.js';
 
 /** What a PGlite database and its transactions have in common. */
 export interface PgliteQueries {
@@ -30,7 +32,13 @@ function viewOf(opened: PgliteQueries, participant: Participant): PgliteQueries 
 /** PGlite runs in this thread, so there is no statement to interrupt and no connection to discard. */
 export const pgliteConnection = (opened: PgliteQueries): GuardedConnection => ({ view: (participant) => viewOf(opened, participant) });
 
-export function interceptPglite(target: object, find: FindTransaction): void {
+/** drizzle sends all statements of a transaction through `query`, including those that end it or make it read-only. */
+function watched(opened: PgliteQueries, watch: TransactionWatch): PgliteQueries {
+  const query: PgliteQueries['query'] = (text, ...args) => (noteStatements(watch, 'postgres', text), opened.query(text, ...args));
+  return watch.isActive ? overlay(opened, { query }) : opened;
+}
+
+export function interceptPglite(target: object, find: FindTransaction, watch: TransactionWatch): void {
   const database = target as PgliteDatabase;
   for (const name of ['query', 'exec'] as const) {
     const original = database[name].bind(database);
@@ -43,7 +51,7 @@ export function interceptPglite(target: object, find: FindTransaction): void {
   const begin = database.transaction.bind(database);
   override(database, 'transaction', async (work) => {
     const transaction = find();
-    const alone = () => begin(work);
+    const alone = () => begin((opened) => work(watched(opened as PgliteQueries, watch)));
     return transaction?.route(() => transaction.joinOnView(work), alone) ?? alone();
   });
 }

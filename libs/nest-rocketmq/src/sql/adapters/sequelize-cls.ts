@@ -3,10 +3,19 @@ import { isStrict } from '../../unit-of-work/isolation-level.js';
 import type { Guard, OwnTransactions } from '../base/interception.js';
 import { ownerOf, type Connection } from './library-pool.js';
 import { called, hasMethods, ignore, wrapMethod, type Methods } from './pools.js';
+import { overrideShared } from './shared-methods.js';
 
 const AROUND = Symbol.for('nest-rocketmq.around-transaction');
-const CAN_COMMIT = Symbol.for('nest-rocketmq.can-commit');
+const ENDING = Symbol.for('nest-rocketmq.transaction-ending');
 const LAST_NESTED = Symbol.for('nest-rocketmq.last-nested');
+
+type EndListener = (isCommitted: boolean) => Promise<void>;
+
+/** The code that waits for the end of one transaction. */
+interface Ending {
+  readonly listeners: EndListener[];
+  beforeRelease?: () => unknown;
+}
 
 export interface Transaction extends Methods<'afterCommit' | 'commit' | 'rollback' | 'cleanup' | 'forceCleanup'> {
   readonly sequelize: ClsSequelize;
@@ -16,7 +25,7 @@ export interface Transaction extends Methods<'afterCommit' | 'commit' | 'rollbac
   readonly options: { readonly readOnly?: boolean; readonly isolationLevel?: string };
   savepoints: unknown[];
   name: string;
-  [CAN_COMMIT]?: Promise<boolean>;
+  [ENDING]?: Ending;
   [LAST_NESTED]?: Promise<unknown>;
 }
 
@@ -51,20 +60,30 @@ export const isClsTransaction = (given: unknown): given is Transaction =>
 const probe = ({ connection }: Transaction) => called((done) => connection.query('SELECT 1', done));
 
 /** Sequelize's own hooks also run after a failed commit and at the end of a savepoint. It calls `cleanup` only when the server has confirmed the end. */
-function onEnd(transaction: Transaction, listener: (isCommitted: boolean) => Promise<void>): void {
+export function endingOf(transaction: Transaction): Ending {
+  if (transaction[ENDING] !== undefined) return transaction[ENDING];
+  const ending: Ending = (transaction[ENDING] = { listeners: [] });
   const { parent } = transaction;
-  let [isEnding, isConfirmed] = [false, false];
-  const report = (isCommitted: boolean) => (isCommitted && parent ? onEnd(parent, listener) : listener(isCommitted));
-  wrapMethod(transaction, 'cleanup', (cleanup) => ((isConfirmed = true), cleanup()));
-  for (const name of ['commit', 'rollback'] as const)
-    wrapMethod(transaction, name, async (end) => {
+  let isConfirmed = false;
+  const report = (listener: EndListener, isCommitted: boolean) => (isCommitted && parent ? onEnd(parent, listener) : listener(isCommitted));
+  wrapMethod(transaction, 'cleanup', (cleanup) => ((isConfirmed = true), ending.beforeRelease?.(), cleanup()));
+  for (const name of ['commit', 'rollback'] as const) {
+    const end = transaction[name].bind(transaction);
+    overrideShared(transaction, name, async () => {
       // After a deadlock in MySQL, Sequelize ends a transaction twice.
-      if (isEnding) return end();
-      isEnding = true;
-      const canCommit =
-        name === 'commit' && (Boolean(parent) || (await (transaction[CAN_COMMIT] ??= probe(transaction).then(Boolean, () => false))));
-      return Promise.resolve(end()).finally(() => report(isConfirmed && canCommit));
+      const listeners = ending.listeners.splice(0);
+      if (listeners.length === 0) return end();
+      const canCommit = name === 'commit' && (Boolean(parent) || (await probe(transaction).then(Boolean, () => false)));
+      let ended = Promise.resolve(end());
+      for (const listener of listeners) ended = ended.finally(() => report(listener, isConfirmed && canCommit));
+      return ended;
     });
+  }
+  return ending;
+}
+
+function onEnd(transaction: Transaction, listener: EndListener): void {
+  endingOf(transaction).listeners.push(listener);
 }
 
 /** If a savepoint cannot be rolled back, as after a deadlock in MySQL, the whole transaction is lost. Its later statements must not commit alone. */

@@ -4,13 +4,14 @@ import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { DatabaseDialect } from '../base/database-adapter.js';
 import { startOf, statementsOf, type Statement } from '../base/statement-classifier.js';
 import { hasMethods, isEmitter, override, textOf, type Methods } from './pools.js';
+import { overrideShared } from './shared-methods.js';
 
 const WATCHED = Symbol.for('nest-rocketmq.statement-watch');
 /** Spares almost all other statements the classifier. */
 const CONTROL = /^(BEGIN|START|COMMIT|END|ROLLBACK|ABORT|SET|PREPARE)\b/i;
 
 const isReadOnly = ({ head }: Statement) =>
-  /^(BEGIN|START|SET)\b.*(\bREAD\s+ONLY|\b(TRANSACTION|TX)_READ_ONLY\s*(=|TO)\s*'?(ON|TRUE|1))\b/s.test(head);
+  /^(BEGIN|START|SET)\b.*(\bREAD\s+ONLY|\b((DEFAULT_)?TRANSACTION|TX)_READ_ONLY\s*(=|TO)\s*'?(ON|TRUE|1))\b/s.test(head);
 const isBoundary = ({ kind }: Statement) => kind === 'begin' || kind === 'commit' || kind === 'rollback' || kind === 'script';
 
 /** Dismisses the transactions of the calling code if the text changes their state. @returns the statements that do */
@@ -22,24 +23,25 @@ export function noteStatements(watch: TransactionWatch, dialect: DatabaseDialect
   return changes;
 }
 
-/** The transaction that the application has begun by hand on one connection, if there is one. */
-class ManualTransaction {
+/** What the statements on one connection have shown since it left the pool. */
+class Lease {
+  /** The transaction that the application has begun by hand. */
   private current: { use?: () => void } | undefined;
-  /** MySQL takes the access mode of a transaction from a statement before it. */
-  private isNextReadOnly = false;
+  /** A statement may also set the access mode of the next transaction, or of the whole session. */
+  private mayBeReadOnly = false;
 
   constructor(
     private readonly connection: Connection,
-    private readonly dialect: DatabaseDialect,
     private readonly watch: TransactionWatch,
+    private readonly isByHand: boolean,
   ) {}
 
   note(changes: readonly Statement[]): void {
+    this.mayBeReadOnly ||= changes.some(isReadOnly);
+    if (changes.length > 0) this.current = undefined;
+    if (this.mayBeReadOnly) return this.watch.dismiss();
     if (changes.length === 0) return this.current?.use?.();
-    const isWritable = !this.isNextReadOnly && !changes.some(isReadOnly);
-    this.end();
-    this.isNextReadOnly = this.dialect === 'mysql' && !changes.some(isBoundary);
-    if (!isWritable || changes.at(-1)?.kind !== 'begin' || !this.watch.isActive) return;
+    if (!this.isByHand || changes.at(-1)?.kind !== 'begin' || !this.watch.isActive) return;
     const begun: { use?: () => void } = (this.current = {});
     // A pool of `mysql2` has no event for a connection that the application destroys.
     begun.use = this.watch.begin(() => this.current === begun && this.connection.stream?.writable !== false);
@@ -47,29 +49,31 @@ class ManualTransaction {
 
   end(): void {
     this.current = undefined;
+    this.mayBeReadOnly = false;
   }
 }
 
 type Connection = Methods<'query' | 'execute' | 'prepare'> & {
-  readonly [WATCHED]?: ManualTransaction | undefined;
+  readonly [WATCHED]?: Lease;
   readonly stream?: { readonly writable: boolean };
 };
 
 /**
- * A pool lends the same connection again and again, so each is wrapped once.
+ * Call it whenever the pool lends the connection. Its methods are wrapped only the first time.
  * @param isByHand whether the application itself sends BEGIN on this connection. A library reports its transactions through `TransactionWatch.open`
  */
 export function watchConnectionStatements(given: unknown, watch: TransactionWatch, isByHand = false): void {
   const connection = given as Connection;
-  if (!hasMethods(connection, 'query') || WATCHED in connection) return;
+  if (!hasMethods(connection, 'query')) return;
+  if (connection[WATCHED] !== undefined) return connection[WATCHED].end();
   const dialect = hasMethods(connection, 'beginTransaction') ? 'mysql' : 'postgres';
-  const manual = isByHand ? new ManualTransaction(connection, dialect, watch) : undefined;
-  override(connection, WATCHED, manual);
+  const lease = new Lease(connection, watch, isByHand);
+  override(connection, WATCHED, lease);
   for (const name of (['query', 'execute', 'prepare'] as const).filter((method) => hasMethods(connection, method))) {
     const own = Object.hasOwn(connection, name) ? connection[name] : undefined;
-    override(connection, name, function (this: Connection, ...args) {
+    overrideShared(connection, name, function (this: unknown, ...args) {
       const changes = noteStatements(watch, dialect, textOf(args[0]));
-      if (this === connection) manual?.note(changes);
+      if (this === connection) lease.note(changes);
       // Each call looks the method up again, because tracing libraries patch the prototype.
       return Reflect.apply(own ?? (Object.getPrototypeOf(connection) as Connection)[name], this, args);
     });
@@ -80,8 +84,7 @@ export function watchConnectionStatements(given: unknown, watch: TransactionWatc
 export function watchPoolStatements(pool: unknown, watch: TransactionWatch, isByHand = false): void {
   if (!isEmitter(pool) || WATCHED in pool) return;
   Reflect.defineProperty(pool, WATCHED, { value: true, configurable: true });
-  const end = (connection: unknown) => (Object(connection) as Connection)[WATCHED]?.end();
-  pool.on('acquire', (connection) => (end(connection), watchConnectionStatements(connection, watch, isByHand)));
+  pool.on('acquire', (connection) => watchConnectionStatements(connection, watch, isByHand));
   // `pg` passes an error before the client.
-  if (isByHand) pool.on('release', (...args: unknown[]) => end(args.at(-1)));
+  if (isByHand) pool.on('release', (...args: unknown[]) => (Object(args.at(-1)) as Connection)[WATCHED]?.end());
 }

@@ -73,6 +73,28 @@ export function sendsOnConnections(world: World): void {
     expect(warnings).toEqual([]);
   });
 
+  it('logs no warning in a session that is read-only by default, but warns again once its connection has returned to the pool', async () => {
+    const { template, warnings } = await start();
+    const sendIn = async (run: Run) => {
+      for (const text of ['BEGIN', 'SELECT 1']) await run(text);
+      await template.send(world.topic, 1);
+      await run('COMMIT');
+    };
+    const [readOnly, writable] =
+      world.dialect === 'mysql'
+        ? ['SET SESSION TRANSACTION READ ONLY', 'SET SESSION TRANSACTION READ WRITE']
+        : ['SET default_transaction_read_only = on', 'RESET default_transaction_read_only'];
+    await world.library.ordinary.session(async (run) => {
+      await run(readOnly);
+      await sendIn(run);
+      await sendIn(run);
+      await run(writable);
+    });
+    expect(warnings).toEqual([]);
+    await world.library.ordinary.session(sendIn);
+    expect(warnings).toEqual([expect.stringContaining('does not join the transaction')]);
+  });
+
   it('logs no warning for a send that starts beside a transaction on a connection that its caller holds', async () => {
     const { template, warnings } = await start();
     const [used, sent] = [signal(), signal()];

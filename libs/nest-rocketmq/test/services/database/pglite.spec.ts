@@ -5,6 +5,7 @@ import { ConsoleLogger, Injectable, Logger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 import { jest } from '@jest/globals';
 import * as api from '@opentelemetry/api';
+import { sql } from 'drizzle-orm';
 import type { PgliteDatabase } from 'drizzle-orm/pglite';
 import * as prometheus from 'prom-client';
 import {
@@ -70,6 +71,19 @@ describe('RocketMQDatabaseModule on PGlite', () => {
       Logger.overrideLogger(false);
       await app.close();
     }
+  });
+
+  it('logs no warning once a statement has made the transaction read-only, but does so after any other statement', async () => {
+    const { template, warnings } = await world.start({ rocketmq: { defaults: '0.6' } });
+    const sendAfter = (text: string) =>
+      (world.library.client as PgliteDatabase).transaction(async (tx) => {
+        await tx.execute(sql.raw(text));
+        await template.send(world.topic, 1);
+      });
+    await sendAfter('SET TRANSACTION READ ONLY');
+    expect(warnings).toEqual([]);
+    await sendAfter('SELECT 1');
+    expect(warnings).toEqual([expect.stringContaining('does not join the transaction')]);
   });
 
   it('sends in a transaction on the adapter of the manual', async () => {

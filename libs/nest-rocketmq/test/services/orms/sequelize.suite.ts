@@ -114,6 +114,22 @@ export function sequelizeDetails(world: World, url: () => string): void {
     expect([await world.count('writes'), await world.published(), hooks]).toEqual([kept.length, kept, kept]);
   });
 
+  it('wraps the methods of a transaction of useCLS once, however many sends and hooks wait for its end', async () => {
+    const service = await world.start(RECOMMENDED);
+    const hooks: number[] = [];
+    const wrappers = new Set<unknown>();
+    const request = async (transaction?: object) => {
+      for (const value of [1, 2]) {
+        await service.database.transaction(() => service.database.afterCommit(() => hooks.push(value)));
+        for (const name of ['commit', 'rollback', 'cleanup']) wrappers.add(Reflect.get(transaction!, name));
+        await service.template.send(world.topic, value, { shardingKey: 'k' });
+      }
+    };
+    expect(await withCls(request)).toBeUndefined();
+    await service.outboxSent();
+    expect([wrappers.size, hooks, await world.published()]).toEqual([3, [1, 2], [1, 2]]);
+  });
+
   it('lets sends follow a transaction of useCLS, without a warning, when @nestjs/observe has put Sequelize behind a proxy', async () => {
     const { proxyOf, inRequest } = instrumented();
     const library = await sequelize(world.dialect, url());
