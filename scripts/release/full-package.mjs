@@ -75,9 +75,9 @@ function rewriteImports(folder) {
 export const packFull = (folder, fields = {}) =>
   withStaging((staging) => {
     for (const [part, project] of PARTS) {
-      // The resolution `node10` finds `nest-rocketmq/console` by the `main` and `types` of that folder.
-      const { name, version, type, sideEffects, main, types } = manifest(project);
-      const own = project === MAIN ? { ...fullManifest(), ...fields } : { name, version, type, sideEffects, main, types };
+      // The resolution `node10` finds `nest-rocketmq/console` by the `main` and `types` of that folder. The servers print their `description` in the help.
+      const { name, version, description, type, sideEffects, main, types } = manifest(project);
+      const own = project === MAIN ? { ...fullManifest(), ...fields } : { name, version, description, type, sideEffects, main, types };
       copyPackage(project, join(staging, part), own);
     }
     rewriteImports(staging);
