@@ -19,8 +19,9 @@ jobs:
           - { os: macos-latest, node: 24 }
           - { os: windows-latest, node: 24 }
           - { os: ubuntu-latest, node: 22 }
-          - { os: ubuntu-latest, node: 24 }
-          - { os: ubuntu-latest, node: 26 }
+          # ci.yml runs `npm test` with these two.
+          - { os: ubuntu-latest, node: 24, hasRunQuickTests: true }
+          - { os: ubuntu-latest, node: 26, hasRunQuickTests: true }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -29,7 +30,8 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: npm test
+      - if: ${{ !matrix.hasRunQuickTests }}
+        run: npm test
       - run: npm run jest -- --selectProjects extended
       - run: npm run build
       - run: node scripts/checks/systems/scene.mjs

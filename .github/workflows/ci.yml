@@ -15,7 +15,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 24, 26]
+        # The job `steps` runs `npm test` with Node 20.
+        node: [24, 26]
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:

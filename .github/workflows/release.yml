@@ -11,9 +11,13 @@ jobs:
   ci:
     uses: ./.github/workflows/ci.yml
 
-  release-check:
+  gates:
+    strategy:
+      fail-fast: false
+      matrix:
+        gate: [release, weekly]
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120
     container:
       image: node:20-bookworm
       options: --privileged --init --volume /dev:/dev
@@ -27,10 +31,10 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: npm run test:release
+      - run: bash .ci/run --${{ matrix.gate }}
 
   release:
-    needs: [ci, release-check]
+    needs: [ci, gates]
     runs-on: ubuntu-latest
     timeout-minutes: 20
     permissions:

@@ -35,7 +35,7 @@ class AnyMail {
   }
 }
 
-// recipes.spec.ts checks that the pages in docs/recipes show these files.
+// recipes.ci.spec.ts checks that the pages in docs/recipes show these files.
 describe('the guide for BullMQ users', () => {
   let testing: RocketMQTesting;
   let apps: TestingModule[];

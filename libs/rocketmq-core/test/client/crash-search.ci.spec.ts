@@ -10,7 +10,7 @@ type Mode = Partial<PushConsumerOptions>;
 const batches = { consumeMessageBatchMaxSize: 100, consumeMessageBatchWaitMs: 500 };
 const byKey = { orderly: true, orderBy: 'key' } as const;
 const popping = { loadBalancing: 'message', invisibleTimeMs: 5000 } as const;
-/** `interrupted-calls.spec.ts` has a short scene for each mode. */
+/** `interrupted-calls.ci.spec.ts` has a short scene for each mode. */
 const otherModes = [batches, { orderly: true }, { orderly: true, ...batches }, byKey, popping, { ...popping, ...batches }];
 const modes: Mode[] = [{}, ...(isLong ? otherModes : [])];
 
