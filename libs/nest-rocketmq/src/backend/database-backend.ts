@@ -9,7 +9,7 @@ import type { UnitOfWork } from '../unit-of-work/unit-of-work.js';
  */
 export interface DatabaseBackend {
   readonly transactions: UnitOfWork;
-  readonly keys: BatchStore & Required<Pick<BatchStore, 'claimBatch' | 'fingerprintOf' | 'withoutTransaction'>>;
+  readonly keys: BatchStore & Required<Pick<BatchStore, 'claimBatch' | 'fingerprintOf' | 'readKeys' | 'withoutTransaction'>>;
   readonly outbox: RocketMQOutbox<unknown>;
   readonly decisions: DecisionLog;
 }

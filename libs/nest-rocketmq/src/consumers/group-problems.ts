@@ -45,5 +45,5 @@ export function problemsOfGroup(runner: GroupRunner): readonly ApplicationProble
   }
   if (other !== undefined)
     add('subscriptions', `this consumer and ${other} are both in the group ${group}, but have different subscriptions`);
-  return [...problems, ...runner.failingMessages];
+  return [...problems, ...runner.auditProblems, ...runner.failingMessages];
 }

@@ -1,4 +1,6 @@
 import { isNoPermission, retryTopic, type RateLimit } from 'rocketmq-core/client';
+import type { AuditOptions, AuditReport } from './audit/audit-report.js';
+import { auditGroup } from './audit/group-audit.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
 import type { SettingSources } from '../listener/resolve-listener.js';
@@ -189,6 +191,15 @@ export class RocketMQListenerRegistry {
     for (const topic of topics)
       await offsets.reset(group, topic, { ...options, to: position }).catch((error: unknown) => errors.push(error));
     if (errors.length > 0) throw errors[0];
+  }
+
+  /**
+   * Finds the messages that a group has passed without effect, by comparing its topics with the idempotency keys of one listener, or of all its
+   * idempotent listeners. It only reads. Such messages become a problem of the group until a complete audit of their period finds none.
+   * @throws InvalidInput; OperationFailed with reason `refused` for a listener or a cluster that cannot be audited
+   */
+  async audit(name: string, options: AuditOptions): Promise<AuditReport> {
+    return auditGroup(this.connection, this.find(name).runner, name, options);
   }
 
   private find(name: string): Found {

@@ -23,6 +23,12 @@ export type ClaimOptions = Pick<IdempotencyEntry, 'isolationLevel' | 'share' | '
  */
 export type ClaimBatch = (entries: readonly IdempotencyEntry[], work: BatchWork, options?: ClaimOptions) => Promise<void>;
 
+/**
+ * Reads keys without changing or locking them. A key that has expired counts until it is purged, because it still proves that its message was handled.
+ * @returns the fingerprints of the keys that are stored, by key
+ */
+export type ReadKeys = (group: string, keys: readonly string[]) => Promise<ReadonlyMap<string, string | undefined>>;
+
 /** The table behind a store in a SQL database. */
 export interface SqlKeys {
   readonly claimBatch: ClaimBatch;
@@ -33,6 +39,8 @@ export interface SqlKeys {
 /** The stores of this package. Those of an application get one message at a time, because their `run` may wait, or open a transaction. */
 export interface BatchStore extends IdempotencyStore {
   readonly claimBatch?: ClaimBatch | undefined;
+  /** Only a store in a database has it. */
+  readonly readKeys?: ReadKeys | undefined;
   /** Makes the store follow the option `defaults` of a listener's connection. */
   keyTableFor?(connection: RocketMQConnection): SqlKeys;
   /** Throws if the store already knows that its database has no transactions. */

@@ -48,7 +48,7 @@ export const isById = ({ fingerprint, alias }: IdempotencyEntry): boolean => (fi
 /** Makes the idempotency keys of one listener. Later releases must make the same keys, because the stored ones outlast an upgrade. */
 export class MessageKeys {
   private readonly revisionPrefix: string;
-  private readonly ttlMs: number;
+  readonly ttlMs: number;
   private connection!: RocketMQConnection;
   /** Set for a broadcasting listener, whose keys belong to this process. */
   private member: string | undefined;

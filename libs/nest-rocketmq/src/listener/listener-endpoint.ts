@@ -68,8 +68,8 @@ export interface ListenerEndpoint {
   readonly openCalls?: { stall(rule: StallRule): Stall | undefined };
   /** The pattern handlers that share this listener. @internal */
   readonly handlers?: readonly ListenerEndpoint[];
-  /** The one of these that a message is for. @internal */
-  readonly handlerOf?: (message: ReceivedMessage) => ListenerEndpoint | undefined;
+  /** Those of them that a message is for. @internal */
+  readonly handlersOf?: (message: ReceivedMessage) => readonly ListenerEndpoint[];
   /**
    * Runs before the first message.
    * @param all the listeners of the connection

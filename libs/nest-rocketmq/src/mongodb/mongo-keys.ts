@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { StoreConfigurationError } from '../errors.js';
-import { claimEach, type BatchStore, type BatchWork, type ClaimOptions } from '../idempotency/batch-store.js';
+import { claimEach, type BatchStore, type BatchWork, type ClaimOptions, type ReadKeys } from '../idempotency/batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult } from '../idempotency/idempotency-store.js';
 import { runLeased, type KeyLease, type LeaseResult } from '../idempotency/key-lease.js';
 import type { CallTransaction } from '../listener/call-state.js';
@@ -73,6 +73,12 @@ export class MongoKeys implements BatchStore {
         await this.rows.updateOne({ _id, token: null }, [{ $set: { expiresAt: { $max: ['$expiresAt', inMs(ttlMs)] } } }], options);
       return stored;
     });
+  }
+
+  async readKeys(group: string, keys: readonly string[]): ReturnType<ReadKeys> {
+    const byId = new Map(keys.map((key) => [idOf(group, key), key]));
+    const rows = await this.server.run((options) => this.rows.find({ _id: { $in: [...byId.keys()] }, token: null }, options).toArray());
+    return new Map(rows.map(({ _id, fingerprint }) => [byId.get(_id) as string, fingerprint ?? undefined]));
   }
 
   withoutTransaction(): BatchStore {

@@ -2,7 +2,7 @@ import { InvalidInput, type Clock, type TransactionState } from 'rocketmq-core/c
 import { BufferedUnitOfWork } from '../backend/buffered-transaction.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { inSendScope } from '../connection/send-scope.js';
-import type { BatchWork } from '../idempotency/batch-store.js';
+import type { BatchWork, ReadKeys } from '../idempotency/batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../idempotency/idempotency-store.js';
 import { MemoryIdempotencyStore } from '../idempotency/memory/memory-idempotency-store.js';
 import type { CallTransaction } from '../listener/call-state.js';
@@ -97,6 +97,10 @@ export class MemoryDatabase extends BufferedUnitOfWork<Level> implements UnitOfW
 
   fingerprintOf(entry: IdempotencyEntry): Promise<string | undefined> {
     return this.keys.fingerprintOf(entry);
+  }
+
+  readKeys(group: string, keys: readonly string[]): ReturnType<ReadKeys> {
+    return Promise.resolve(this.keys.handledAmong(group, keys));
   }
 
   execute({ id }: { readonly id: string }, work: () => Promise<void>): Promise<LoggedResult> {

@@ -98,9 +98,9 @@ class PatternDispatcher implements ListenerEndpoint {
     for (const { endpoint } of this.routes) await endpoint.prepare?.(all);
   }
 
-  handlerOf(message: ReceivedMessage): ListenerEndpoint | undefined {
+  handlersOf(message: ReceivedMessage): readonly ListenerEndpoint[] {
     const ranks = this.routes.map((route) => rankOf(route, message));
-    return this.handlers.find((_, at) => ranks[at] !== Rank.none && ranks[at] === Math.max(...ranks));
+    return this.handlers.filter((_, at) => ranks[at] !== Rank.none && ranks[at] === Math.max(...ranks));
   }
 
   async handleOne(message: ReceivedMessage, call: EndpointCall, redelivery?: RedeliveryRule): Promise<ConsumeResult> {

@@ -3,6 +3,7 @@ import { eventually } from 'rocketmq-core/testing';
 import type { DatabaseBackend } from '../../src/backend/database-backend.js';
 import { RocketMQOutbox } from '../../src/index.js';
 import { BACKEND_TOKEN } from '../../src/rocketmq.tokens.js';
+import { auditContract } from './audit.suite.js';
 import { joinedSendsContract } from './joined-sends.suite.js';
 import { keysContract, leasedCallsContract } from './keys.suite.js';
 import { stageOf, type OpenBackend, type StartStage } from './stage.js';
@@ -70,5 +71,6 @@ export function backendContract(open: OpenBackend): void {
   describe('its idempotency keys', () => keysContract(start));
   describe('its listeners with transaction: false', () => leasedCallsContract(start));
   describe('its sends in a transaction', () => joinedSendsContract(start));
+  describe('its audit', () => auditContract(start));
   describe('its transaction log', () => decisionsContract(start));
 }

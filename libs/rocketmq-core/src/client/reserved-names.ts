@@ -26,3 +26,6 @@ export const INNER_PRODUCER_GROUP = 'CLIENT_INNER_PRODUCER';
 
 /** The group under which the states of the dead letters of a group are stored. */
 export const progressGroupOf = (group: string): string => group + REDRIVE_SUFFIX;
+
+/** Property of a resent message: the position of the dead letter. Copies that were made twice can be recognised by it. */
+export const REDRIVEN_FROM = 'redrivenFrom';

@@ -34,6 +34,7 @@ export const repairs = {
       subscriptions: 'Subscriptions differ',
       blocked: 'An ordered key is blocked',
       retrying: 'A message keeps failing',
+      'no-effect': 'Messages were passed without effect',
       'abandoned-transaction': 'A transaction was abandoned',
       database: 'The database is unavailable or busy',
       'outbox-failed': 'Outbox messages were rejected',

@@ -67,6 +67,12 @@ export class MemoryIdempotencyStore implements IdempotencyStore {
     return claimEach(this, entries, work);
   }
 
+  /** Returns the fingerprints of those keys whose messages were handled. @internal */
+  handledAmong(group: string, keys: readonly string[]): ReadonlyMap<string, string | undefined> {
+    const handled = keys.map((key) => [key, this.entries.get(JSON.stringify([group, key]))] as const);
+    return new Map(handled.flatMap(([key, entry]) => (entry === undefined ? [] : [[key, entry.fingerprint]])));
+  }
+
   fingerprintOf({ group, key, ttlMs, fingerprint }: IdempotencyEntry): Promise<string | undefined> {
     const id = JSON.stringify([group, key]);
     const stored = this.entries.get(id);

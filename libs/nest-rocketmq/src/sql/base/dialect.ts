@@ -48,6 +48,8 @@ export interface KeySql extends TableSql {
   claim(query: Query, entries: readonly KeyEntry[]): Promise<(KeyClaim | undefined)[]>;
   /** Returns the fingerprint of the entry that has claimed the key. When it is another one, the key is kept for at least `ttlMs` from now. */
   fingerprintOf(query: Query, entry: KeyEntry): Promise<string | undefined>;
+  /** Returns the fingerprints of those keys that a finished call has stored, by key. It takes no lock, and uses the primary key. */
+  read(query: Query, group: string, keys: readonly string[]): Promise<ReadonlyMap<string, string | undefined>>;
   /**
    * Takes or extends a lease. It fails with a lock timeout if an open transaction has claimed the key.
    * @returns the time that is left of another delivery's lease. After any result but `acquired`, the caller must roll back

@@ -23,6 +23,8 @@ import {
 const newOwner = (fingerprint: string | undefined) =>
   fingerprint === undefined ? randomUUID() : `${fingerprint}.${randomUUID().slice(-15)}`;
 
+const fingerprintIn = (owner: string) => /^(.*)\./.exec(asciiOf(owner))?.[1];
+
 interface KeyRow {
   readonly id: Buffer;
   readonly owner: string;
@@ -90,10 +92,17 @@ export function keys(table: string): KeySql {
     async fingerprintOf(query, { group, key, ttlMs, fingerprint }) {
       const id = hashOf(group, key);
       const [row] = rowsOf<{ owner: string }>(await query(`SELECT owner FROM ${table} WHERE id = ?`, [id]));
-      const stored = /^(.*)\./.exec(asciiOf(row?.owner ?? ''))?.[1];
+      const stored = fingerprintIn(row?.owner ?? '');
       if (stored !== undefined && stored !== fingerprint)
         await query(`UPDATE ${table} SET expires_at = GREATEST(expires_at, ${IN_MICROS}) WHERE id = ?`, [micros(ttlMs), id]);
       return stored;
+    },
+    async read(query, group, names) {
+      const byId = new Map(names.map((name) => [hashOf(group, name).toString('hex'), name]));
+      const ids = [...byId.keys()];
+      const result = await query(`SELECT ${HEX_ID}, owner FROM ${rowsByKey(table, 'id', ids, BINARY_ID)}`, ids);
+      const rows = rowsOf<{ hex_id: string; owner: string }>(result, 'hex_id', 'owner');
+      return new Map(rows.map((row) => [byId.get(hexIdOf(row)) as string, fingerprintIn(row.owner)]));
     },
     ...leasesIn(table),
     async claim(query, entries) {

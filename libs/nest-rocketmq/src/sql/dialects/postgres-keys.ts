@@ -49,6 +49,18 @@ function fingerprintsIn(table: string): KeySql['fingerprintOf'] {
   };
 }
 
+/** The LIMIT makes PostgreSQL look each key up in the index, whatever its statistics say. A lease leaves a row that has expired at the epoch. */
+function readerOf(table: string): KeySql['read'] {
+  const find = `SELECT to_jsonb(stored) ->> 'fingerprint' AS own FROM ${table} AS stored
+    WHERE consumer_group = $1::text AND message_key = wanted.name AND expires_at > 'epoch' LIMIT 1`;
+  return async (query, group, names) => {
+    const wanted = `(VALUES ${names.map((_, at) => `(${at}, $${at + 2}::text)`).join(', ')}) AS wanted (place, name)`;
+    const result = await query(`SELECT place, own FROM ${wanted}, LATERAL (${find}) AS found`, [group, ...names.map(storedKey)]);
+    const rows = rowsOf<{ place: unknown; own: string | null }>(result, 'place', 'own');
+    return new Map(rows.map(({ place, own }) => [names[Number(place)] as string, own ?? undefined]));
+  };
+}
+
 const HAS_COLUMN = `SELECT 1 AS one FROM pg_attribute WHERE attrelid = to_regclass($1::text) AND attname = 'fingerprint' AND NOT attisdropped`;
 
 /** The rows of one entry. */
@@ -195,6 +207,7 @@ export function keys(table: string, searchPath?: SearchPath): KeySql {
     probe: `SELECT consumer_group, message_key, ${CLAIM_TIME} FROM ${table} LIMIT 0`,
     purge: purgeOf(table),
     fingerprintOf: fingerprintsIn(table),
+    read: readerOf(table),
     ...leasesIn(table, confirm, copies),
     async claim(query, entries) {
       const group = entries[0]?.group;

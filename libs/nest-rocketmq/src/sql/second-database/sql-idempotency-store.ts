@@ -11,7 +11,7 @@ import { tableName } from '../dialects/schema.js';
 import { inStoreScope } from '../../unit-of-work/second-database-scope.js';
 import type { TransactionRunner } from '../runner/transaction-runner.js';
 import { markSupervised } from '../../supervision/supervised-store.js';
-import type { BatchStore, ClaimBatch, SqlKeys } from '../../idempotency/batch-store.js';
+import type { BatchStore, ClaimBatch, ReadKeys, SqlKeys } from '../../idempotency/batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../../idempotency/idempotency-store.js';
 import { KeyTable } from '../tables/key-table.js';
 import { adapterOf, transactionsOf, type SqlTransactions } from '../deprecated/sql-transactions.js';
@@ -144,6 +144,11 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
   /** @internal Like a batch, a lease must not bypass the `run` of a subclass. */
   withoutTransaction(): BatchStore | undefined {
     return this.claimBatch && this.keys.withoutTransaction();
+  }
+
+  /** @internal The `run` of a subclass may store other keys than an audit would expect. */
+  get readKeys(): ReadKeys | undefined {
+    return this.claimBatch && this.keys.readKeys.bind(this.keys);
   }
 
   fingerprintOf(entry: IdempotencyEntry): Promise<string | undefined> {

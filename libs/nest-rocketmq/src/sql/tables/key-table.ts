@@ -75,6 +75,10 @@ export class KeyTable<Tx> extends Table<Tx, KeySql> implements BatchStore {
     return this.runner.maintain((query) => this.sql.fingerprintOf(query, entry), undefined, { locksRows: true });
   }
 
+  readKeys(group: string, keys: readonly string[]): ReturnType<KeySql['read']> {
+    return this.runner.maintain((query) => this.sql.read(query, group, keys));
+  }
+
   private async runClaimed(
     claim: (query: Query) => Promise<Partial<KeyClaim> | undefined>,
     work: (transaction: CallTransaction) => Promise<unknown>,

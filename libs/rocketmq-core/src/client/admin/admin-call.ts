@@ -81,6 +81,11 @@ export class AdminCall {
     return this.parts.namespace?.add(name) ?? name;
   }
 
+  /** Whether the last heartbeat of the client has shown that a broker lacks the extensions of this project. @internal */
+  isApache(address: string): boolean {
+    return (this.parts.calls as Partial<BrokerCalls>).ignoresReasons?.(address) === true;
+  }
+
   /** @throws CallRefused, OperationFailed */
   broker<C extends Command>(
     address: string,

@@ -1,5 +1,6 @@
 import { AclAdmin } from './acls.js';
 import { AdminCall, type AdminParts } from './admin-call.js';
+import { GroupSnapshot, type SnapshotOptions } from './audit/group-snapshot.js';
 import { BackupAdmin } from './backups.js';
 import { CatalogAdmin } from './catalog.js';
 import { ClusterAdmin } from './cluster.js';
@@ -44,6 +45,8 @@ export class AdminClient {
   readonly procedures: Procedures;
   /** The name of a topic or group with the namespace of the client. @internal */
   readonly nameInCluster: (name: string) => string;
+  /** The reads that the audit of a group needs. @internal */
+  readonly groupSnapshot: (options: SnapshotOptions) => GroupSnapshot;
 
   constructor(parts: AdminParts & WholeBrokerParts) {
     const call = new AdminCall(parts);
@@ -67,6 +70,7 @@ export class AdminClient {
     this.backups = new BackupAdmin(call);
     this.metadata = new MetadataAdmin(call, (changes, limits) => this.procedures.keyMoves(changes, limits));
     this.traces = new TraceAdmin(store, this.topics, parts.traceTopic);
+    this.groupSnapshot = (options) => new GroupSnapshot({ call, store, groups: this.groups, cluster: this.cluster }, options);
     this.procedures = new Procedures({ ...this, clock: parts.clock }, () => brokerTools(parts, this));
   }
 }

@@ -88,16 +88,26 @@ export class StoreReader {
 
   /** @returns 0 when the group has not committed */
   async committed(address: string, queue: MessageQueue, group: string, limits: AdminCallLimits): Promise<number> {
+    return (await this.position(address, queue, group, limits)) ?? 0;
+  }
+
+  /** For a group that has not committed, a broker returns 0 while the first message of the queue is in its memory, and later nothing. */
+  async position(address: string, queue: MessageQueue, group: string, limits: AdminCallLimits): Promise<number | undefined> {
     const answer = this.call.broker(address, QueryConsumerOffset, { consumerGroup: group, ...queueHeader(queue) }, limits);
-    return (await unlessRefusedWith(ResponseCode.QUERY_NOT_FOUND, answer))?.header.offset ?? 0;
+    return (await unlessRefusedWith(ResponseCode.QUERY_NOT_FOUND, answer))?.header.offset;
   }
 
   /** The messages of a range that are still stored, oldest first. */
-  async *read({ address, queue, from, to }: QueueRange, limits: AdminCallLimits): AsyncIterable<MessageExt> {
+  async *read(range: QueueRange, limits: AdminCallLimits): AsyncIterable<MessageExt> {
+    for await (const page of this.pages(range, limits)) yield* page;
+  }
+
+  /** As `read`, with the messages of each response together. */
+  async *pages({ address, queue, from, to }: QueueRange, limits: AdminCallLimits): AsyncIterable<readonly MessageExt[]> {
     for (let queueOffset = from; queueOffset < to;) {
       const countMax = Math.min(READ_MAX, to - queueOffset);
       const { messages, nextOffset } = await this.call.read(address, { queue, queueOffset, countMax }, limits);
-      yield* messages.filter((message) => message.queueOffset < to);
+      yield messages.filter((message) => message.queueOffset < to);
       if (nextOffset <= queueOffset) return;
       queueOffset = nextOffset;
     }

@@ -1,0 +1,59 @@
+/** The options of `audit` in RocketMQListenerRegistry. */
+export interface AuditOptions {
+  /** Checks the messages that the brokers have stored at this time or later. */
+  readonly since: Date;
+  /** The end of the period. Default: the start of the audit. */
+  readonly until?: Date;
+  /** How many missing messages the report lists, from 0 to 100,000. The counts are exact beyond it. Default 1,000. */
+  readonly limit?: number;
+  /** Aborts the audit, which then rejects with the reason of the signal. */
+  readonly signal?: AbortSignal;
+  /** Called about every 500 messages, with the number that the audit has checked so far. */
+  readonly onProgress?: (progress: { readonly checked: number }) => void;
+}
+
+/** A message that its group has passed without effect. */
+export interface MissingMessage {
+  readonly messageId: string;
+  readonly keys: readonly string[];
+  readonly topic: string;
+  readonly tag: string | undefined;
+  /** When the broker stored the message. A reset to this time delivers it again. */
+  readonly storedAt: Date;
+  /** The id of the listener that should have handled it. */
+  readonly listener: string;
+}
+
+/** What has shortened the period of an audit. */
+export type AuditLimit = 'retention' | 'key-lifetime' | 'group-start';
+
+/** The result of an audit. Each checked message is in exactly one of the counts that follow `checked`. */
+export interface AuditReport {
+  readonly group: string;
+  /** The ids of the audited listeners. Listeners without `@Idempotent` are not among them. */
+  readonly listeners: readonly string[];
+  /** The start of the period that the audit has covered. It is later than the requested time if `limitedBy` is set. */
+  readonly since: Date;
+  readonly until: Date;
+  readonly limitedBy: AuditLimit | undefined;
+  /** False if something could not be checked. The period may then have more missing messages. */
+  readonly complete: boolean;
+  /** Why the report is incomplete. */
+  readonly failures: readonly string[];
+  readonly checked: number;
+  /** Messages that have taken effect, including skipped duplicates. */
+  readonly handled: number;
+  /** Messages that have not been delivered yet, or are being handled. */
+  readonly waiting: number;
+  /** Messages that have failed or have been resent, and will be delivered again. */
+  readonly retrying: number;
+  /** Dead letters, including dismissed ones. */
+  readonly dead: number;
+  /** Messages that have no idempotency key, because the key function returns null for them. */
+  readonly exempt: number;
+  /** Messages that could not be judged because of one of the `failures`. */
+  readonly undecided: number;
+  readonly missingCount: number;
+  /** The earliest missing messages, up to `limit`, the oldest first. */
+  readonly missing: readonly MissingMessage[];
+}
