@@ -1,6 +1,6 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import type { Command } from './transfers.js';
+import type { Audited, Command } from './transfers.js';
 
 /** A process of the ledger. After a SIGKILL it starts again and continues with its transfers. */
 export class BankProcess {
@@ -8,6 +8,7 @@ export class BankProcess {
   kills = 0;
   /** How often it has found no lag. */
   idleReports = 0;
+  readonly audits: Audited[] = [];
   /** The end of its output. */
   log = '';
   private child: ChildProcess;
@@ -50,7 +51,7 @@ export class BankProcess {
     child.once('message', () => {
       this.isReady = true;
       this.send(this.transfers);
-      child.on('message', () => (this.idleReports += 1));
+      child.on('message', (report: Audited | string) => (typeof report === 'string' ? (this.idleReports += 1) : this.audits.push(report)));
     });
     child.once('exit', (_code, signal) => {
       this.isReady = false;

@@ -9,7 +9,7 @@ const longRuns = [
 const runs = [['mysql', 'ledger-typeorm-child'] as const, ...ifLong<(typeof longRuns)[number]>(...longRuns)];
 
 it.concurrent.each(runs)(
-  'books each transfer once and in order under faults, on %s with %s',
+  'books each transfer once and in order under faults, and audits without a false alarm, on %s with %s',
   async (dialect, child) => {
     expect(await runLedger(dialect, { child })).toEqual(BALANCED);
   },

@@ -8,7 +8,7 @@ import type { DatabaseServer } from '../database/world.js';
 import { BankProcess } from './bank-process.js';
 import { ACCOUNTS, transferOf } from './transfers.js';
 
-export const FAULTS = ['stall', 'killRelay', 'cutConnections', 'restartDatabase', 'killProcess'] as const;
+export const FAULTS = ['stall', 'killRelay', 'cutConnections', 'restartDatabase', 'killProcess', 'deploy'] as const;
 export type Fault = (typeof FAULTS)[number];
 
 interface LedgerParts {
@@ -73,6 +73,20 @@ export class Ledger {
     };
   }
 
+  /** The messages that the audits of the processes have reported as missing so far. */
+  missing(): string[] {
+    return this.processes.flatMap(({ audits }) => audits.flatMap(({ missing }) => missing));
+  }
+
+  /** Deletes the key of one message, as a lost commit would. @returns how many messages the audits then report as missing */
+  async loseOneKey(): Promise<number> {
+    const first = `(consumer_group, message_key) = (SELECT consumer_group, message_key FROM rocketmq_idempotency LIMIT 1)`;
+    await execute(this.library, `DELETE FROM rocketmq_idempotency ${this.parts.dialect === 'mysql' ? 'LIMIT 1' : `WHERE ${first}`}`);
+    const hasFound = ({ audits }: BankProcess) => audits.some(({ complete, missing }) => complete && missing.length > 0);
+    await this.until('the finding of an audit', () => this.processes.every(hasFound));
+    return new Set(this.missing()).size;
+  }
+
   async close(): Promise<void> {
     await Promise.all(this.processes.map((one) => one.stop()));
     await this.library.close();
@@ -116,6 +130,16 @@ export class Ledger {
   private async killProcess(count: number): Promise<void> {
     await this.begin(count);
     this.processes.reverse()[0]?.kill();
+  }
+
+  /** Replaces one process after the other. */
+  private async deploy(count: number): Promise<void> {
+    await this.begin(count);
+    for (const one of this.processes) {
+      const { kills } = one;
+      one.send('shut down');
+      await this.until('the next process', () => one.kills > kills && one.isReady);
+    }
   }
 
   private order(count: number): void {

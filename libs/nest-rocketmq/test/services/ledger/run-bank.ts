@@ -10,9 +10,22 @@ import {
   type RocketMQDatabaseOptions,
   type SendInterceptor,
 } from '../../../src/index.js';
-import type { Command } from './transfers.js';
+import type { Audited, Command } from './transfers.js';
 
 const SENDERS = 20;
+
+/** Rests for longer than an audit takes, to leave the processors to the transfers. An audit rejects only during the shutdown. */
+async function auditForever(registry: RocketMQListenerRegistry): Promise<void> {
+  for (;;)
+    for (const group of ['clearing', 'crediting']) {
+      const startedMs = Date.now();
+      const report = await registry.audit(group, { since: new Date(0) }).catch(() => undefined);
+      if (report === undefined) return;
+      const { complete, missing } = report;
+      process.send?.({ complete, missing: missing.map(({ messageId }) => messageId) } satisfies Audited);
+      await pause(300 + 2 * (Date.now() - startedMs));
+    }
+}
 
 export async function runBank(Bank: Type<{ debit(id: number): Promise<void> }>, database: RocketMQDatabaseOptions): Promise<void> {
   const [namesrvAddr, half] = process.argv.slice(3);
@@ -56,6 +69,11 @@ export async function runBank(Bank: Type<{ debit(id: number): Promise<void> }>, 
       state.diesInRelay = true;
       return;
     }
+    if (command === 'shut down') {
+      // After this signal, the parent starts the next process.
+      void app.close().finally(() => process.kill(process.pid, 'SIGKILL'));
+      return;
+    }
     state.next = Math.max(state.next, command.start + Number(half));
     state.end = command.end;
     for (let count = state.senders; count < SENDERS; count += 1) void sendAll();
@@ -63,7 +81,9 @@ export async function runBank(Bank: Type<{ debit(id: number): Promise<void> }>, 
   process.on('disconnect', () => process.exit());
   process.send?.('ready');
 
-  for (const registry = app.get(RocketMQListenerRegistry); ; await pause(300)) {
+  const registry = app.get(RocketMQListenerRegistry);
+  void auditForever(registry);
+  for (; ; await pause(300)) {
     const lags = await Promise.all([registry.lag('clearing'), registry.lag('crediting')]).catch(() => [NaN]);
     if (lags.every((lag) => lag === 0)) process.send?.('idle');
   }

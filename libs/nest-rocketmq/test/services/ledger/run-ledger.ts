@@ -24,7 +24,7 @@ export const ledgerConf = {
 export const LOCK_LIVE_MS = 4000;
 /** For a busy machine. A ledger that no longer moves fails much sooner. */
 export const LEDGER_TIMEOUT_MS = 45 * 60_000;
-export const BALANCED = { duplicates: 0, wrongBalances: [], outOfOrder: [] };
+export const BALANCED = { duplicates: 0, wrongBalances: [], outOfOrder: [], falseAlarms: [], lossesFound: 1 };
 
 /** A mistake in the compiled library, and the fault that must reveal it. */
 interface Planted {
@@ -84,7 +84,8 @@ export async function runLedger(
       await plant(folder, planted);
       await ledger.run([planted.fault], 100);
     }
-    return await ledger.audit();
+    const books = { ...(await ledger.audit()), falseAlarms: ledger.missing() };
+    return { ...books, lossesFound: await ledger.loseOneKey() };
   } finally {
     await ledger.close();
     await Promise.all([server.stop(), cluster.stop(), rm(folder, { recursive: true, force: true })]);
