@@ -3,6 +3,7 @@ import { HttpAdapterHost } from '@nestjs/core';
 import { RocketMQConnection } from 'nest-rocketmq';
 import type { Server } from 'node:http';
 import { RocketMQConsoleModule } from 'rocketmq-console/nest';
+import { AuditModule } from '../src/audit/audit.module.js';
 import { DeliveryFeed } from './delivery-feed.js';
 import { readDemoSettings } from './demo-settings.js';
 import { DemoController } from './demo.controller.js';
@@ -36,7 +37,7 @@ const consoleModule = RocketMQConsoleModule.forRootAsync({
 });
 
 /** A page that shows the deliveries, and the console. */
-@Module({ imports: [consoleModule], controllers: [PageController, DemoController], providers: [DeliveryFeed] })
+@Module({ imports: [consoleModule, AuditModule], controllers: [PageController, DemoController], providers: [DeliveryFeed] })
 export class DemoModule implements BeforeApplicationShutdown {
   constructor(private readonly http: HttpAdapterHost) {}
 

@@ -1,6 +1,7 @@
-import { Controller, Get, Header, Inject, Sse, UseGuards } from '@nestjs/common';
+import { Controller, Get, Header, Inject, Post, Sse, UseGuards } from '@nestjs/common';
 import { readFile } from 'node:fs/promises';
 import { map } from 'rxjs';
+import { AuditService } from '../src/audit/audit.service.js';
 import { OrdersRepository } from '../src/orders/orders.repository.js';
 import { CountingOrdersRepository } from './counting-orders.repository.js';
 import { DeliveryFeed } from './delivery-feed.js';
@@ -17,12 +18,23 @@ const LISTED_ORDERS = 10;
 export class PageController {
   constructor(
     private readonly feed: DeliveryFeed,
+    private readonly audits: AuditService,
     @Inject(OrdersRepository) private readonly orders: CountingOrdersRepository,
   ) {}
 
   @Get('demo/orders')
   latestOrders() {
     return this.orders.latestIds(LISTED_ORDERS);
+  }
+
+  @Get('demo/audit')
+  latestAudit() {
+    return this.audits.latest;
+  }
+
+  @Post('demo/audit')
+  audit() {
+    return this.audits.run();
   }
 
   @Sse('demo/events')

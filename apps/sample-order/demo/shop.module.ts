@@ -1,5 +1,6 @@
 import { Module, type DynamicModule } from '@nestjs/common';
 import { ConfigModule } from '@nestjs/config';
+import { AuditModule } from '../src/audit/audit.module.js';
 import { HealthModule } from '../src/health/health.module.js';
 import { Carrier } from '../src/orders/carrier.js';
 import { OrdersModule } from '../src/orders/orders.module.js';
@@ -47,7 +48,7 @@ export class ShopModule {
     const pages = hasDemo(process.env) ? [DemoModule] : [];
     return {
       module: ShopModule,
-      imports: [config, demoDatabase, ...clusterModules(demoSettings()), HealthModule, demoOrders, WeakPointsModule, ...pages],
+      imports: [config, demoDatabase, ...clusterModules(demoSettings()), HealthModule, demoOrders, WeakPointsModule, AuditModule, ...pages],
       // These listeners would create their topic in a new installation.
       providers: mayHaveFormerTopic(demoSettings()) ? [FormerOrdersListener, FormerTransactionListener] : [],
     };

@@ -1,5 +1,6 @@
 import { Module } from '@nestjs/common';
 import { ConfigModule } from '@nestjs/config';
+import { AuditModule } from './audit/audit.module.js';
 import { DatabaseModule } from './database/database.module.js';
 import { HealthModule } from './health/health.module.js';
 import { MessagingModule } from './messaging.module.js';
@@ -17,6 +18,7 @@ import { parseEnvFile, settings } from './settings.js';
     OrdersModule,
     PointsModule,
     RefundsModule,
+    AuditModule,
   ],
 })
 export class AppModule {}

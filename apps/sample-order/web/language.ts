@@ -28,6 +28,11 @@ const chinese = new Map(
     'Refund, result is lost': '退款，结果丢失',
     'Refund, request is lost': '退款，请求丢失',
     'The request failed: {}': '请求失败：{}',
+    Audit: '对账',
+    'Audit now': '立即对账',
+    'Every hour, the service checks that the messages of the last day have taken effect.': '服务每小时检查一次最近一天的消息是否都已生效。',
+    'At {}: {} checked, {} handled, {} unfinished, {} dead letters, {} without effect':
+      '{}：检查 {} 条，已处理 {} 条，未完成 {} 条，死信 {} 条，未生效 {} 条',
     'attempt {}': '第 {} 次尝试',
     'transaction listener': '事务监听器',
 
@@ -65,6 +70,10 @@ const chinese = new Map(
     commit: '提交',
     rollback: '回滚',
     unknown: '未知',
+    verified: '已核实',
+    missing: '有遗漏',
+    incomplete: '不完整',
+    'not audited': '未对账',
   }),
 );
 

@@ -13,6 +13,16 @@ interface Order {
   readonly createdAt: string;
 }
 
+interface GroupAudit {
+  readonly group: string;
+  readonly error?: string;
+  readonly report?: Readonly<Record<'checked' | 'handled' | 'waiting' | 'retrying' | 'dead' | 'missingCount', number>> & {
+    readonly until: string;
+    readonly failures: readonly string[];
+  };
+}
+
+const AUDIT_RELOAD_MS = 60_000;
 const ORDERS_MAX = 10;
 const EVENTS_MAX = 100;
 /** For this time after an order has been placed, the same input counts as a repetition of that order. */
@@ -143,6 +153,39 @@ function showEvent({ timeMs, orderId, group, listener, attempt, result, error }:
   link.href = consoleLink(result === 'dead letter' ? 'dead-letters' : 'groups', { group });
 }
 
+function describeAudit({ report, error = '' }: GroupAudit): readonly [state: string, text: string] {
+  if (report === undefined) return ['not audited', error];
+  const { until, checked: count, handled, waiting, retrying, dead, missingCount, failures } = report;
+  const time = new Date(until).toLocaleTimeString(document.documentElement.lang);
+  const counts = 'At {}: {} checked, {} handled, {} unfinished, {} dead letters, {} without effect';
+  const text = [translate(counts, time, count, handled, waiting + retrying, dead, missingCount), ...failures].join('; ');
+  if (missingCount > 0) return ['missing', text];
+  return [failures.length > 0 ? 'incomplete' : 'verified', text];
+}
+
+async function showAudits(response: Response): Promise<void> {
+  const audits = (await (await checked(response)).json()) as GroupAudit[];
+  find('#audits').replaceChildren();
+  for (const [index, audit] of audits.entries()) {
+    const item = addItem(find('#audits'), '#audit', audits.length, index);
+    const [state, text] = describeAudit(audit);
+    Object.assign(find('.group', item), { textContent: audit.group, href: consoleLink('groups', { group: audit.group }) });
+    setBadge(find('.badge', item), state);
+    find('.summary', item).textContent = text;
+  }
+}
+
+function followAudits(): void {
+  // The badge of the connection already shows when the service is away.
+  const load = () =>
+    void fetch('demo/audit')
+      .then(showAudits)
+      .catch(() => undefined);
+  onAction(find('#audit-now'), () => post('demo/audit').then(showAudits));
+  setInterval(load, AUDIT_RELOAD_MS);
+  load();
+}
+
 /** @returns a function that reloads an order. One load runs at a time, so an old answer never replaces a newer one. */
 function orderLoader(): (id: string) => void {
   const waiting = new Set<string>();
@@ -209,3 +252,4 @@ translatePage(find('#language'));
 const reloadOrder = orderLoader();
 acceptOrders(find('form'), reloadOrder);
 followEvents(reloadOrder);
+followAudits();

@@ -6,7 +6,7 @@ import { topics, type OrderReference } from './order-messages.js';
 import { SHIPMENT } from './order.js';
 import { OrdersRepository } from './orders.repository.js';
 
-const SHIPPING_GROUP = 'order-shipping';
+export const SHIPPING_GROUP = 'order-shipping';
 
 /** Calls a remote service that may be down or refuse: the first is temporary, the second is final. */
 @Injectable()

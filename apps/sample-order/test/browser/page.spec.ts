@@ -1,10 +1,14 @@
 import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
+import { SchedulerRegistry } from '@nestjs/schedule';
 import axe from 'axe-core';
+import { RocketMQListenerRegistry, RocketMQTemplate } from 'nest-rocketmq';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
+import { randomUUID } from 'node:crypto';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { launchBrowser } from '../../../../tools/peers/browser.mjs';
+import { topics } from '../../src/orders/order-messages.js';
 import { startShop, type Shop } from '../shop.js';
 import { refundAndKill } from './killed-refund.js';
 
@@ -57,6 +61,23 @@ describe('the page of the order service', () => {
     await page.reload();
     await card.waitFor();
     expect(await card.locator('.figure').allInnerTexts()).toEqual(['1', '10']);
+  });
+
+  it('shows the audit of each group, on its schedule and on request', async () => {
+    const audit = (group: string) => page.locator('#audits li', { hasText: group });
+    await service.app.get(SchedulerRegistry).getCronJob('audit').fireOnTick();
+    await page.reload();
+    await audit('order-confirmation').getByText('verified').waitFor();
+    expect(await audit('order-points').innerText()).toContain('its idempotency keys are in memory');
+    const registry = service.app.get(RocketMQListenerRegistry);
+    await registry.stop('order-shipping');
+    await service.app.get(RocketMQTemplate).send(topics.shipment, { orderId: randomUUID() });
+    await testing.advance(1000);
+    await registry.reset('order-shipping', 'last');
+    await registry.start('order-shipping');
+    await testing.drain({ timeoutMs: 30_000 });
+    await page.getByRole('button', { name: 'Audit now' }).click();
+    await audit('order-shipping').getByText('1 without effect').waitFor();
   });
 
   it('shows a retry, and the second attempt', async () => {
