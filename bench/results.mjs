@@ -24,6 +24,7 @@ const headings = new Map([
   ['joining', 'Savepoints and isolation levels'],
   ['replication', 'Replication'],
   ['growth', 'Growth'],
+  ['audit', 'Audit'],
 ]);
 
 function rewrite(folder, newSections) {
