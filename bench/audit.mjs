@@ -20,6 +20,11 @@ const [BATCH, MIB] = [1000, 1 << 20];
 
 const cpuMsOf = ({ user, system }) => (user + system) / 1000;
 
+function usedMib() {
+  const { used_heap_size: heap, external_memory: buffers } = getHeapStatistics();
+  return (heap + buffers) / MIB;
+}
+
 /** A pause is the CPU time of the main thread between two turns of the event loop, so that other processes do not count. */
 async function measure(work) {
   globalThis.gc();
@@ -29,8 +34,7 @@ async function measure(work) {
   const timer = setInterval(() => {
     const nowMs = threadMs();
     [figures.pauseMs, lastMs] = [Math.max(figures.pauseMs, nowMs - lastMs), nowMs];
-    const { used_heap_size: heap, external_memory: buffers } = getHeapStatistics();
-    figures.memoryMib = Math.max(figures.memoryMib, (heap + buffers) / MIB);
+    figures.memoryMib = Math.max(figures.memoryMib, usedMib());
   }, 5);
   const before = process.cpuUsage();
   await work().finally(() => clearInterval(timer));
@@ -56,10 +60,21 @@ async function audit(app, topic, count) {
   const registry = app.get(nest.RocketMQListenerRegistry);
   const listener = { id: topic, topic, group: topic, autoStart: false, handler: () => undefined };
   await registry.register({ ...listener, idempotent: { key: ({ id }) => id } });
-  return measure(async () => {
-    const { checked, missingCount, failures } = await registry.audit(topic, { since: new Date(0) });
+  const run = async (onProgress) => {
+    const { checked, missingCount, failures } = await registry.audit(topic, { since: new Date(0), onProgress });
     if (checked !== count || missingCount !== 1) throw new Error(`${checked} checked, ${missingCount} missing. ${failures.join('; ')}`);
+  };
+  const figures = await measure(run);
+  // The peak includes garbage, for which V8 makes more room as a program runs. A second audit collects it ten times on its way.
+  let [liveMib, next] = [0, 0];
+  await run(({ checked }) => {
+    if (checked < next) return;
+    // Buffers are freed only by the second collection.
+    globalThis.gc();
+    globalThis.gc();
+    [liveMib, next] = [Math.max(liveMib, usedMib()), next + count / 10];
   });
+  return { ...figures, liveMib };
 }
 
 function browse(app, topic) {
@@ -93,18 +108,22 @@ try {
   for (const count of sizes) rows.push({ count, ...(await inApplication((app) => audit(app, `orders-${count}`, count))) });
   const peer = await inApplication((app) => browse(app, `orders-${sizes[0]}`));
   const [first] = rows;
-  const cells = rows.map(({ count, cpuMs, memoryMib, pauseMs }) => [
+  const cells = rows.map(({ count, cpuMs, memoryMib, liveMib, pauseMs }) => [
     count.toLocaleString('en'),
     `${(cpuMs / 1000).toFixed(1)} (${(cpuMs / first.cpuMs).toFixed(1)}×)`,
     (cpuMs / count / (peer.cpuMs / first.count)).toFixed(2),
     `${memoryMib.toFixed(0)} (${(memoryMib / first.memoryMib).toFixed(2)}×)`,
+    `${liveMib.toFixed(0)} (${(liveMib / first.liveMib).toFixed(2)}×)`,
     pauseMs.toFixed(0),
   ]);
   const report = [
     '# Audit',
     `${hardware()}, load average ${loadavg()[0].toFixed(0)}. An audit of messages of 500 bytes, with custom keys in PostgreSQL; one run. ` +
       'All figures are those of the application. The longest pause is CPU time of the main thread, sampled every 5 ms.',
-    table(['Messages', 'CPU time, s', 'Ratio to `messages.browse`', 'Peak heap and buffers, MiB', 'Longest pause, ms'], cells).join('\n'),
+    table(
+      ['Messages', 'CPU time, s', 'Ratio to `messages.browse`', 'Peak heap and buffers, MiB', 'Without garbage, MiB', 'Longest pause, ms'],
+      cells,
+    ).join('\n'),
   ].join('\n\n');
   console.log(report);
   if (values.save !== undefined) save(values.save, report);
