@@ -1,4 +1,4 @@
-// This file is only compiled, by the TypeScript of each application. Versions differ in how they resolve the options of a send.
+// This file is only compiled, by the TypeScript of each application. Versions differ in how they resolve the arguments of a send.
 import { defineTopics, payloadOf, type RocketMQOutbox, type RocketMQTemplate } from 'nest-rocketmq';
 
 const topics = defineTopics({
@@ -31,4 +31,13 @@ export const sendsWithInlineFunctions = (template: RocketMQTemplate, outbox: Roc
   template.send(topics.delay, 1),
   // @ts-expect-error The topic takes no delay.
   template.send(topics.normal, 1, { delayMs: 1000 }),
+];
+
+export const sendsWithWrongPayloads = (template: RocketMQTemplate, outbox: RocketMQOutbox<null>) => [
+  // @ts-expect-error The topic takes a number.
+  template.send(topics.untyped, 'one'),
+  // @ts-expect-error The topic takes a number.
+  template.sendBatch(topics.normal, ['one']),
+  // @ts-expect-error The topic takes a number.
+  outbox.add(null, topics.untyped, 'one'),
 ];
