@@ -1,4 +1,4 @@
-import type { ClientOptions, Producer, ProducerOptions, SendFailed, SendOptions } from '../../src/client/index.js';
+import type { ClientOptions, Producer, ProducerOptions, SendFailed, SendOptions, SendResult } from '../../src/client/index.js';
 import { eventually } from '../../testing/index.js';
 import { Cluster } from './cluster.js';
 
@@ -147,6 +147,46 @@ describe('with waitForBrokerMs', () => {
     expect(await failure(send())).toMatchObject({ reason: 'overload', outcome: 'failed' });
     await startBroker();
     expect(await admitted).toHaveLength(count);
+  });
+
+  it.each<[string, Partial<ProducerOptions>, SendOptions]>([
+    ['plain', {}, {}],
+    ['keyed', {}, { shardingKey: 'k' }],
+    ['joined', { autoBatch: true }, {}],
+  ])('%s sends that wait at their limit delay no send to another broker', async (_, options, key) => {
+    await cluster.startBroker({ brokerName: 'b' });
+    const healthy = { topic: 'elsewhere', body: 'x' };
+    const queue = { topic: healthy.topic, brokerName: 'b', queueId: 0 };
+    await (await cluster.client()).admin().topics.createOrUpdate({ topic: healthy.topic });
+    const producer = await strandedProducer({ ...options, inFlightMax: 10, autoCreateTopic: false });
+    const admitted = Promise.all(range(10).map(() => producer.send(message, key)));
+    expect(await Promise.all(range(30).map(() => producer.send(healthy, { queue })))).toHaveLength(30);
+    expect(await failure(producer.send(message, key))).toMatchObject({
+      reason: 'overload',
+      message: expect.stringContaining('inFlightMax'),
+    });
+    await startBroker();
+    expect(await admitted).toHaveLength(10);
+    expect([producer.inFlight, producer.inFlightBytes, producer.writable]).toEqual([0, 0, true]);
+  });
+
+  it('a source that awaits whenWritable pauses during the outage, and keeps its messages in order', async () => {
+    const producer = await strandedProducer({ inFlightMax: 10 });
+    const sends: Promise<SendResult>[] = [];
+    const source = (async () => {
+      while (sends.length < 50) {
+        await producer.whenWritable();
+        sends.push(producer.send(message, { shardingKey: 'k' }));
+      }
+    })();
+    expect(await failure(eventually(() => !producer.writable).then(() => producer.whenWritable({ timeoutMs: 2000 })))).toMatchObject({
+      reason: 'overload',
+    });
+    expect(sends).toHaveLength(10);
+    await startBroker();
+    await source;
+    const offsets = (await Promise.all(sends)).map(({ queueOffset }) => queueOffset);
+    expect(offsets).toEqual(offsets.toSorted((a, b) => a - b));
   });
 
   it('a send that waiting cannot help fails without a wait', async () => {

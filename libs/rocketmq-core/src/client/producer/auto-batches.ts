@@ -80,7 +80,8 @@ export class AutoBatches {
     const leftMs = countdown(clock, timeoutMs);
     try {
       const messages = sends.map(({ message }) => message);
-      const stored = await sender.send(batchPayload(messages), 'any', { timeoutMs, waitForBrokerMs });
+      const room = { count: messages.length, bytes: messages.reduce((bytes, { body }) => bytes + body.length, 0) };
+      const stored = await sender.send(batchPayload(messages), 'any', { timeoutMs, waitForBrokerMs, room });
       const offsetIds = stored.msgId.split(',');
       sends.forEach(({ message, resolve }, at) => {
         resolve({ ...stored, queueOffset: stored.queueOffset + at, msgId: offsetIds[at] ?? '', transactionId: message.messageId });

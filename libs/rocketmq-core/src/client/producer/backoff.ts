@@ -4,10 +4,13 @@ import { within } from '../instance/deadline.js';
 import { asOperationFailed } from './attempt.js';
 import { BrokerWaits } from './broker-waits.js';
 import type { SendProgress } from './send-progress.js';
+import type { SendQueue } from './send-queue.js';
 import { type KeyedSend, KeyOrder, throttlePauseMs } from './throttling.js';
 
 interface BackoffParts {
   readonly settings: Pick<ProducerSettings, 'sendMsgTimeoutMs'>;
+  /** @internal */
+  readonly sendQueue?: Pick<SendQueue, 'park' | 'unpark'> | undefined;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -30,6 +33,7 @@ export class Backoff {
   end(progress: SendProgress, keyed: KeyedSend | undefined): void {
     keyed?.end(progress.possibleCopies > 0);
     this.waits.leave(progress, progress.hasSucceeded);
+    if (progress.parked !== undefined) this.parts.sendQueue?.unpark(progress.parked);
   }
 
   endWaitsIn(timeoutMs: number): void {
@@ -42,6 +46,7 @@ export class Backoff {
    * @returns whether another attempt follows
    */
   async follows(progress: SendProgress, keyed: KeyedSend | undefined, destination?: string): Promise<boolean> {
+    if (destination !== undefined && !this.parks(progress)) return false;
     const goesOn = await (keyed === undefined ? this.pauses(progress, destination) : this.pausesInOrder(progress, keyed, destination));
     if (!goesOn) return false;
     progress.pauses += 1;
@@ -55,6 +60,7 @@ export class Backoff {
   /** Waits until the earlier sends of the key have ended. @returns whether the send continues */
   async awaitsTurn(progress: SendProgress, keyed: KeyedSend): Promise<boolean> {
     const { clock } = this.parts;
+    if (!keyed.isOldest && !this.parks(progress)) return false;
     const what = 'waiting for an earlier send with the same sharding key';
     try {
       await within(keyed.awaitTurn(), { clock, timeoutMs: progress.lastStartMs - clock.monotonic(), signal: progress.signal, what });
@@ -65,6 +71,16 @@ export class Backoff {
       if (progress.attempts === 0 || progress.signal?.aborted === true) progress.interrupt(asOperationFailed(error));
       return false;
     }
+  }
+
+  /** Lets other sends use the room of one that may wait for as long as `waitForBrokerMs`. @returns whether the send continues */
+  private parks(progress: SendProgress): boolean {
+    if (progress.waitEndMs === undefined || progress.parked !== undefined) return true;
+    const room = progress.hints.room ?? { count: 1, bytes: progress.payload.body.length };
+    const refusal = this.parts.sendQueue?.park(room);
+    if (refusal === undefined) progress.parked = room;
+    else progress.interrupt(refusal);
+    return refusal === undefined;
   }
 
   private async pausesInOrder(progress: SendProgress, keyed: KeyedSend, destination: string | undefined): Promise<boolean> {

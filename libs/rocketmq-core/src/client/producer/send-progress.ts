@@ -5,6 +5,7 @@ import type { CallLimits } from '../instance/calls.js';
 import { type Attempt, mayHaveStored, type Stored, suggestsAbsence } from './attempt.js';
 import { assertConfirmed } from './confirmation.js';
 import type { Payload } from './outgoing.js';
+import type { Room } from './send-queue.js';
 
 /**
  * The queue of a message. `any`: round robin, and a failed attempt is repeated at another broker. A function: the queue that it chooses, with one
@@ -25,6 +26,8 @@ export interface SendHints {
   readonly isTimeoutFinal?: boolean | undefined;
   /** Takes the place of the sharding key in the order of waiting sends. @internal */
   readonly orderKey?: string | undefined;
+  /** What the request holds in the send queue. Default: one send with the body of the payload. @internal */
+  readonly room?: Room | undefined;
   /** Runs before each attempt of a request that may wait, so that a restarted broker can pass the reply on. @internal */
   readonly beforeRequest?: ((hasWaited: boolean) => Promise<void>) | undefined;
 }
@@ -58,6 +61,8 @@ export class SendProgress {
   /** Whether a connection was lost while a request of the send was on it. */
   wasCutOff = false;
   probes: string | undefined;
+  /** What the send has parked in the send queue. @internal */
+  parked: Room | undefined;
   private unanswered = 0;
   private last: Attempt | undefined;
   private stored: Stored | undefined;

@@ -16,11 +16,20 @@ export interface AdmissionLimits {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The room that one request takes. It counts as several sends if `autoBatch` has joined them. @internal */
+export interface Room {
+  readonly count: number;
+  readonly bytes: number;
+}
+
 /** Most sends that wait; further ones fail at once. More would not get their turn within the default time limit. */
 const WAITING_MAX = 20_000;
 
 /**
  * Limits the running sends by count and by bytes. Further sends wait, first in, first out, up to a limit.
+ *
+ * A running send that waits for a broker is parked. Parked sends have limits of their own, of the same size, so that an absent broker does not
+ * delay the sends to the others. Callers of `whenRoom` wait for both kinds together, because their sends would be refused if they could not park.
  *
  * Invariant: no send waits while there is room for the first waiting one. A send that is larger than the byte limit starts when no other runs.
  */
@@ -30,6 +39,10 @@ export class SendQueue {
   private waitingCount = 0;
   private count = 0;
   private bytes = 0;
+  /** The part of `count` and `bytes` that is parked. */
+  private readonly parked = { count: 0, bytes: 0 };
+  /** The callers of `whenRoom` that only parked sends hold back. */
+  private readonly behindParked = new Deque<Waiter>();
   private closed = false;
   /** Shared by the sends that are refused until one leaves: an error for each would use up the time limit of the admitted ones. */
   private refusal: Promise<never> | undefined;
@@ -49,7 +62,7 @@ export class SendQueue {
 
   /** Whether a send could start now. */
   get hasRoom(): boolean {
-    return this.waitingCount === 0 && this.fits(1);
+    return this.waitingCount === 0 && this.fitsWithParked();
   }
 
   /**
@@ -67,15 +80,40 @@ export class SendQueue {
 
   /** Waits like a send of one byte, but reserves nothing. @throws OperationFailed `overload` when there was no room in time, `aborted`, `closed` */
   async whenRoom(limits: AdmissionLimits): Promise<void> {
+    const { clock } = this.options;
+    const endMs = clock.monotonic() + (limits.timeoutMs ?? Infinity);
     const room = this.enter(1, limits);
     if (room !== undefined) await room;
     this.leave(1);
+    if (this.parked.count === 0 || this.fitsWithParked()) return;
+    const timeoutMs = endMs === Infinity ? undefined : Math.max(1, Math.ceil(endMs - clock.monotonic()));
+    await this.queueUp(this.behindParked, 1, { timeoutMs, signal: limits.signal });
+  }
+
+  /** Passes the room of a running send on to others until `unpark`. @returns why the send must not wait for a broker, if too many do @internal */
+  park({ count, bytes }: Room): OperationFailed | undefined {
+    const { parked } = this;
+    const { countMax, bytesMax } = this.options;
+    if (parked.count > 0 && (parked.count + count > countMax || parked.bytes + bytes > bytesMax)) {
+      const why = `${parked.count} sends with ${parked.bytes} bytes are already waiting for a broker`;
+      return new OperationFailed('overload', `${why}, and inFlightMax or inFlightBytesMax allows no more`);
+    }
+    parked.count += count;
+    parked.bytes += bytes;
+    this.admitWaiters();
+    return undefined;
+  }
+
+  /** Call it before the send leaves. @internal */
+  unpark({ count, bytes }: Room): void {
+    this.parked.count -= count;
+    this.parked.bytes -= bytes;
   }
 
   /** Refuses the waiting sends, and every send that would have to wait. */
   close(): void {
     this.closed = true;
-    for (const waiter of this.waiting.take(this.waiting.length)) {
+    for (const waiter of [this.waiting, this.behindParked].flatMap((line) => line.take(line.length))) {
       if (!waiter.isSettled) waiter.refuse(new OperationFailed('closed', 'the producer was shut down'));
     }
   }
@@ -84,10 +122,8 @@ export class SendQueue {
     this.refusal = undefined;
     this.count -= 1;
     this.bytes -= size;
-    for (let waiter = this.firstWaiter(); waiter !== undefined && this.fits(waiter.size); waiter = this.firstWaiter()) {
-      this.take(waiter.size);
-      waiter.admit();
-    }
+    this.admitWaiters();
+    while (this.behindParked.length > 0 && (this.parked.count === 0 || this.fitsWithParked())) firstWaiter(this.behindParked)?.admit();
     if (this.count > 0) return;
     for (const resolve of this.whenIdle.splice(0)) resolve();
   }
@@ -97,8 +133,19 @@ export class SendQueue {
     return this.count === 0 ? Promise.resolve() : new Promise((resolve) => this.whenIdle.push(resolve));
   }
 
-  private fits(size: number): boolean {
-    return this.count === 0 || (this.count < this.options.countMax && this.bytes + size <= this.options.bytesMax);
+  private admitWaiters(): void {
+    for (let waiter = firstWaiter(this.waiting); waiter !== undefined && this.fits(waiter.size); waiter = firstWaiter(this.waiting)) {
+      this.take(waiter.size);
+      waiter.admit();
+    }
+  }
+
+  private fits(size: number, count = this.count - this.parked.count, bytes = this.bytes - this.parked.bytes): boolean {
+    return count === 0 || (count < this.options.countMax && bytes + size <= this.options.bytesMax);
+  }
+
+  private fitsWithParked(): boolean {
+    return this.fits(1, this.count, this.bytes);
   }
 
   private take(size: number): void {
@@ -106,24 +153,22 @@ export class SendQueue {
     this.bytes += size;
   }
 
-  /** Removes the settled waiters before it. */
-  private firstWaiter(): Waiter | undefined {
-    while (this.waiting.first?.isSettled === true) this.waiting.removeFirst();
-    return this.waiting.first;
-  }
-
-  private wait(size: number, { timeoutMs, signal }: AdmissionLimits): Promise<void> {
+  private wait(size: number, limits: AdmissionLimits): Promise<void> {
     if (!this.closed && this.waitingCount >= WAITING_MAX) {
       const why = `${this.count} sends are in progress and ${this.waitingCount} are queued: await earlier sends or whenWritable() before sending more`;
       return (this.refusal ??= Promise.reject(new OperationFailed('overload', why)));
     }
+    return this.queueUp(this.waiting, size, limits);
+  }
+
+  private queueUp(line: Deque<Waiter>, size: number, { timeoutMs, signal }: AdmissionLimits): Promise<void> {
     return new Promise((resolve, reject) => {
       const settle = (finish: () => void) => () => {
         timer?.cancel();
         signal?.removeEventListener('abort', abort);
         if (isQueued) this.waitingCount -= 1;
         waiter.isSettled = true;
-        this.firstWaiter();
+        firstWaiter(line);
         finish();
       };
       const refuse = (error: OperationFailed) => settle(() => reject(error))();
@@ -138,9 +183,15 @@ export class SendQueue {
       if (this.closed) return refuse(new OperationFailed('closed', 'the producer was shut down'));
       if (signal?.aborted) return abort();
       signal?.addEventListener('abort', abort, { once: true });
-      this.waiting.push(waiter);
-      this.waitingCount += 1;
-      isQueued = true;
+      line.push(waiter);
+      isQueued = line === this.waiting;
+      if (isQueued) this.waitingCount += 1;
     });
   }
+}
+
+/** Removes the settled waiters before it. */
+function firstWaiter(line: Deque<Waiter>): Waiter | undefined {
+  while (line.first?.isSettled === true) line.removeFirst();
+  return line.first;
 }
