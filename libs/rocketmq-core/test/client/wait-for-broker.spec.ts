@@ -218,3 +218,9 @@ it('without waitForBrokerMs, a send fails after its three attempts and names the
   });
   expect(await failure(producer.sendOneway(message))).toMatchObject({ reason: 'connection', attempts: 1, message: advice });
 });
+
+it('the producer of a tool does not advise an option that its user cannot set', async () => {
+  const producer = await strandedProducer({ waitForBrokerMs: undefined, isBuiltIn: true });
+  expect((await failure(producer.send(message))).message).not.toMatch(/waitForBrokerMs|outbox/);
+  expect(await producer.sendBatch([message])).toMatchObject([{ error: { message: expect.not.stringMatching(/waitForBrokerMs|outbox/) } }]);
+});

@@ -51,7 +51,7 @@ export const sendMessage = defineCommand({
     const queue = broker === undefined ? undefined : await writeQueue(session, topic, broker, qid);
     const client = session.createClient({ enableMsgTrace: msgTraceEnable });
     await client.start();
-    const producer = client.producer({ group: PRODUCER_GROUP });
+    const producer = client.producer({ group: PRODUCER_GROUP, isBuiltIn: true });
     await producer.start();
     const sent = await producer.send(message, { queue, shardingKey, signal: session.signal });
     const { status, messageId, offsetMessageId, queueOffset } = sent;

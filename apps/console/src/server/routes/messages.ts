@@ -99,7 +99,7 @@ async function sendMessage(view: ClusterView, { tag, preferredQueue, ...message 
   // A lasting producer would appear among those of the applications, and miss a change that was just made to the topic.
   return withClient(options, async (client) => {
     const fifoShardingKey = given.has(PropertyName.SHARDING_KEY);
-    const producer = client.producer({ group: PRODUCER_GROUP, autoCreateTopic: false, fifoShardingKey });
+    const producer = client.producer({ group: PRODUCER_GROUP, autoCreateTopic: false, fifoShardingKey, isBuiltIn: true });
     await producer.start();
     const outgoing = { ...message, tags: tag, ...(!fifoShardingKey && { properties }) };
     return producer.send(outgoing, shardingKey === undefined ? { selector } : { shardingKey });

@@ -52,7 +52,8 @@ export interface PileUpMove {
 export async function movePileUp(client: PileUpClient, options: MovePileUpOptions): Promise<PileUpMove> {
   const { group, from, to, keyOf = orderKey } = options;
   if (from === to) throw new InvalidInput('to', 'the source and target topics must be different');
-  const producer = client.producer({ group: `${group}_move`, autoCreateTopic: false });
+  const sending = { group: `${group}_move`, autoCreateTopic: false, isBuiltIn: true };
+  const producer = client.producer(sending);
   let moved = 0;
   /** The ids of the copies that are not confirmed yet, by the place of their original. */
   const copyIds = new Map<string, string>();
