@@ -72,6 +72,29 @@ describe('a promoted slave that waits for its name', () => {
     expect(await masters()).toEqual([B, B]);
   });
 
+  it('says what to do while its master is silent, and takes over when it is restarted', async () => {
+    const { old, next, sent } = await promote();
+    await scheduler.advance(2000);
+    old.clock.pause();
+    await scheduler.advance(10_000);
+    expect(next.broker.readiness()).toEqual({ status: 'down', reason: expect.stringContaining('then restart this broker') as unknown });
+    expect(next.warnings.filter((text) => text.includes('does not take over'))).toHaveLength(1);
+    await scheduler.until(next.broker.stop(1000));
+    await startBroker(B, {}, next.files);
+    await scheduler.advance(10_000);
+    expect([await masters(), await consumeAll()]).toEqual([[B, B], sent]);
+  });
+
+  it('says that it would not take over while it cannot copy', async () => {
+    const { old, next } = await promote();
+    await scheduler.until(Promise.all([old.broker.stop(1000), next.broker.stop(1000)]));
+    await startBroker(A, { haAllowedAddresses: NS1 }, old.files);
+    await scheduler.until(send('order', 20));
+    const { broker } = await startBroker(B, {}, next.files);
+    await scheduler.advance(10_000);
+    expect(broker.readiness()).toEqual({ status: 'down', reason: expect.stringContaining('keep that master running') as unknown });
+  });
+
   it('stays healthy and keeps its address while it takes over', async () => {
     const { old, next } = await promote();
     const seen = new Set<string>();

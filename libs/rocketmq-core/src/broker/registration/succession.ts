@@ -69,6 +69,7 @@ export const waitingSettings = (givenId = 0) => ({ brokerRole: 'SLAVE', brokerId
 /**
  * Decides when a promoted slave, which goes on copying while another master has its name, takes over. The master is refused from then on, so the
  * slave must have been in step until that master left, which means that it was copying or had the whole log. Otherwise it waits for the master to return, or for an operator to restart it.
+ * A master that is merely silent has not left: it may be cut off or frozen, and acknowledge messages that this slave would never get.
  */
 export class Succession {
   /** Why this broker is not the master yet. */
@@ -77,6 +78,8 @@ export class Succession {
   private masterEnd: number;
   private listedAddress: string | undefined;
   private inStepUntilMs = -Infinity;
+  private answeredMs = 0;
+  private copiedMs = 0;
   private readonly stopping = new AbortController();
   private readonly loop: Loop;
 
@@ -94,6 +97,7 @@ export class Succession {
 
   start(): void {
     logRefusal(this.parts.runtime.logger, this.reason);
+    this.answeredMs = this.copiedMs = this.nowMs;
     this.inStepUntilMs = this.nowMs + VALID_MS;
     this.loop.start();
   }
@@ -119,8 +123,7 @@ export class Succession {
     if (await this.masterResponds()) return;
     const masters = await listedMasters(this.parts, { timeoutMs: TIMEOUT_MS, signal: this.stopping.signal });
     this.listedAddress = masters.find((master) => master !== undefined)?.address;
-    if (masters.length === 0 || this.listedAddress !== undefined)
-      this.inStepUntilMs = Math.min(this.inStepUntilMs, this.nowMs + UNLISTING_MS);
+    if (masters.length === 0 || this.listedAddress !== undefined) this.masterMayRun();
     else if (!this.isCopying) this.masterLeft();
     // A master that stops leaves the routes and closes its server first, and then sends the rest of its log.
     else if (this.isInStep) this.inStepUntilMs = this.nowMs + VALID_MS;
@@ -134,7 +137,7 @@ export class Succession {
       this.masterEnd = await masterLogEnd(callsTo(address, this.parts, this.stopping.signal, TIMEOUT_MS));
       const hasAll = this.masterEnd === 0 || this.masterEnd === this.parts.store.maxPhysicalOffset;
       this.inStepUntilMs = wasCopying || hasAll ? askedMs + VALID_MS : -Infinity;
-      this.reason = this.copyingReason;
+      this.masterRuns(wasCopying || hasAll);
       return true;
     } catch (error) {
       if (!isOperationFailed(error)) throw error;
@@ -144,13 +147,39 @@ export class Succession {
     }
   }
 
+  private masterRuns(isCopied: boolean): void {
+    this.answeredMs = this.nowMs;
+    if (isCopied) this.copiedMs = this.nowMs;
+    if (this.nowMs - this.copiedMs <= VALID_MS) this.reason = this.copyingReason;
+    else
+      this.hold(
+        `this promoted slave cannot copy from the master of ${this.parts.config.brokerName}, so it would not take over: ` +
+          'keep that master running, and see the log of this broker for the cause',
+      );
+  }
+
+  private masterMayRun(): void {
+    this.inStepUntilMs = Math.min(this.inStepUntilMs, this.nowMs + UNLISTING_MS);
+    if (this.nowMs - this.answeredMs <= VALID_MS || this.stopping.signal.aborted) return;
+    this.hold(
+      `the master of ${this.parts.config.brokerName} does not respond to this promoted slave, but may still be accepting messages: ` +
+        'make that master reachable again, or make sure that it has stopped and then restart this broker to take over',
+    );
+  }
+
   private masterLeft(): void {
-    const { store, config, runtime } = this.parts;
+    const { store, config } = this.parts;
     if (this.isInStep && store.maxPhysicalOffset >= this.masterEnd) return this.takeOver();
-    if (this.reason !== this.copyingReason) return;
-    this.reason =
-      `the master of ${config.brokerName} has left while this promoted slave could not copy all of its messages: ` +
-      'start that master again, or restart this broker to take over without those messages';
-    runtime.logger.log('error', 'this promoted slave does not take over', { reason: this.reason });
+    this.hold(
+      `the master of ${config.brokerName} has left, and this promoted slave may lack its last messages: ` +
+        'start that master again, or restart this broker to take over without those messages',
+    );
+  }
+
+  /** Tells the operator what to do, once for each reason. */
+  private hold(reason: string): void {
+    if (reason === this.reason) return;
+    this.reason = reason;
+    this.parts.runtime.logger.log('error', 'this promoted slave does not take over', { reason });
   }
 }
