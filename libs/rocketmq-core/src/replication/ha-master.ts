@@ -65,6 +65,11 @@ export class HaMaster {
       this.options.logger.log('warn', 'the master is stopping before any slave has replicated its entire commit log', { peer, bytes });
   }
 
+  /** Applies to the current connections for as long as they last. */
+  sendEagerly(): void {
+    for (const link of this.links) link.isEager = true;
+  }
+
   /** Tells the slaves the confirm offset now, instead of with the next records. */
   sendConfirmOffset(): void {
     for (const link of this.fed) link.heartbeat();

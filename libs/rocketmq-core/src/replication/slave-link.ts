@@ -56,6 +56,8 @@ const LINGER_MS = 5;
 export class SlaveLink implements SlaveState {
   brokerId = -1;
   isLearner = false;
+  /** Whether records leave at once although no sender waits for this slave. */
+  isEager = false;
   readonly address: string;
   ackOffset = 0;
   sentOffset = 0;
@@ -111,8 +113,8 @@ export class SlaveLink implements SlaveState {
 
   /** The log or its confirm offset has moved. Where senders wait, the records leave in this turn, once the store has returned. */
   logMoved(): void {
-    if (this.isScheduled) return;
-    if (this.isAwaited) void Promise.resolve().then(() => this.flush());
+    if (this.isScheduled && !this.isEager) return;
+    if (this.isAwaited || this.isEager) void Promise.resolve().then(() => this.flush());
     else if (this.linger === undefined || this.feedEnd - this.sentOffset >= READ_SIZE) this.wake();
   }
 
@@ -252,7 +254,7 @@ export class SlaveLink implements SlaveState {
     }
     this.rate.add(bytes.length);
     this.channel.write(frames);
-    if (!this.isAwaited) this.startLinger();
+    if (!this.isAwaited && !this.isEager) this.startLinger();
     this.continueFeed();
   }
 

@@ -1,5 +1,5 @@
 import { A, B, masters, network, NS1, NS2, scheduler, startBroker, startNameServers } from './named-brokers.js';
-import { consume, send } from './named-clients.js';
+import { consume, send, startClient } from './named-clients.js';
 
 beforeEach(startNameServers);
 
@@ -29,6 +29,26 @@ describe('a promoted slave that waits for its name', () => {
     if (how === 'stops') await scheduler.until(old.broker.stop(1000));
     else await scheduler.advance(100).then(() => network.kill(A, old.clock));
     await scheduler.advance(2000);
+    expect([await masters(), await consumeAll()]).toEqual([[B, B], sent]);
+  });
+
+  it('has every message if the master is killed right after it has acknowledged a burst', async () => {
+    const { old, sent } = await promote();
+    await scheduler.advance(2000);
+    // On the master's machine, so that acknowledgements arrive without latency.
+    const sender = await scheduler.until(startClient([], A));
+    const producer = sender.producer({ group: 'P' });
+    const burst = async () => {
+      await producer.start();
+      for (const body of Array.from({ length: 10 }, (_, at) => `order ${at}`)) {
+        await producer.send({ topic: 'T', body });
+        sent.push(body);
+      }
+      network.kill(A, old.clock);
+    };
+    await scheduler.until(burst());
+    await scheduler.advance(2000);
+    await scheduler.until(sender.shutdown(1000));
     expect([await masters(), await consumeAll()]).toEqual([[B, B], sent]);
   });
 

@@ -1,5 +1,5 @@
 import { isOperationFailed } from '../../base/index.js';
-import { nameTakenRemark } from '../../protocol/index.js';
+import { AWAITS_NAME, nameTakenRemark } from '../../protocol/index.js';
 import type { CallOptions, NameServers, RemotingClient } from '../../remoting/index.js';
 import { type Clock, type FileSystem, type Logger, Loop } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
@@ -38,6 +38,8 @@ const UNLISTING_MS = 1000;
 /** The id of a waiting slave whose settings already have that of a master. It is far above the ids that operators choose. */
 const WAITING_ID = 1000;
 
+const pollOptions = (): CallOptions => ({ timeoutMs: TIMEOUT_MS, ext: new Map([[AWAITS_NAME, 'true']]) });
+
 const askerOf = ({ client, config, bootTimestamp }: SuccessionParts): Asker => ({ client, brokerName: config.brokerName, bootTimestamp });
 
 /** One entry for each name server that responds. All are asked, because one may have just restarted. */
@@ -59,7 +61,7 @@ export async function expectedRefusal(parts: SuccessionParts): Promise<Refusal |
   const probe = ({ address }: ListedMaster) => isRival(address, askerOf(parts), { timeoutMs: TIMEOUT_MS }).catch(() => false);
   const rival = masters[(await Promise.all(masters.map(probe))).indexOf(true)];
   if (rival === undefined) return undefined;
-  const masterEnd = await masterLogEnd(callsTo(rival.address, parts, new AbortController().signal, TIMEOUT_MS)).catch(() => undefined);
+  const masterEnd = await masterLogEnd(callsTo(rival.address, parts, new AbortController().signal, pollOptions())).catch(() => undefined);
   return { reason: nameTakenRemark(parts.config.brokerName, rival), masterEnd };
 }
 
@@ -134,10 +136,9 @@ export class Succession {
     if (address === undefined) return false;
     const { nowMs: askedMs, isCopying: wasCopying } = this;
     try {
-      this.masterEnd = await masterLogEnd(callsTo(address, this.parts, this.stopping.signal, TIMEOUT_MS));
+      this.masterEnd = await masterLogEnd(callsTo(address, this.parts, this.stopping.signal, pollOptions()));
       const hasAll = this.masterEnd === 0 || this.masterEnd === this.parts.store.maxPhysicalOffset;
-      this.inStepUntilMs = wasCopying || hasAll ? askedMs + VALID_MS : -Infinity;
-      this.masterRuns(wasCopying || hasAll);
+      this.masterRuns(askedMs, wasCopying || hasAll);
       return true;
     } catch (error) {
       if (!isOperationFailed(error)) throw error;
@@ -147,7 +148,8 @@ export class Succession {
     }
   }
 
-  private masterRuns(isCopied: boolean): void {
+  private masterRuns(askedMs: number, isCopied: boolean): void {
+    this.inStepUntilMs = isCopied ? askedMs + VALID_MS : -Infinity;
     this.answeredMs = this.nowMs;
     if (isCopied) this.copiedMs = this.nowMs;
     if (this.nowMs - this.copiedMs <= VALID_MS) this.reason = this.copyingReason;

@@ -1,5 +1,6 @@
 import { RequestRejected } from '../../base/index.js';
 import {
+  AWAITS_NAME,
   encodeEpochEntryCache,
   encodeHARuntimeInfo,
   ExchangeBrokerHaInfo,
@@ -22,10 +23,10 @@ export const replicationRequests = {
     return { code: ResponseCode.SUCCESS, header: { masterAddress, masterHaAddress, masterFlushOffset: 0 } };
   }),
 
-  GetBrokerHaStatus: serve(GetBrokerHaStatus, 'admin', anyBroker, (_, { role }) => ({
-    code: ResponseCode.SUCCESS,
-    body: encodeHARuntimeInfo(role.runtimeInfo()),
-  })),
+  GetBrokerHaStatus: serve(GetBrokerHaStatus, 'admin', anyBroker, ({ ext }, { role }) => {
+    if (ext.has(AWAITS_NAME)) role.expectSuccessor?.();
+    return { code: ResponseCode.SUCCESS, body: encodeHARuntimeInfo(role.runtimeInfo()) };
+  }),
 
   GetBrokerEpochCache: serve(GetBrokerEpochCache, 'admin', anyBroker, (_, { assignment }) => {
     if (assignment === undefined)

@@ -50,6 +50,8 @@ export interface MasterLink {
   start(port: number): Promise<{ readonly port: number }>;
   /** For a master that acknowledges before its slaves have a record: resolves when they have all, at the latest with `stop`. */
   drain?(): Promise<void>;
+  /** Makes records leave for the connected slaves before their senders get a response. */
+  sendEagerly?(): void;
   /** Ends the appends that wait for slaves. */
   stop(): Promise<void>;
   runtimeInfo(): HARuntimeInfo;

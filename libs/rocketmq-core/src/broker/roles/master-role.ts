@@ -91,6 +91,10 @@ export class MasterRole implements Role {
     this.announcing = this.withSlaves('failed to announce this master to its slaves', (call) => call(ExchangeBrokerHaInfo, header));
   }
 
+  expectSuccessor(): void {
+    this.link?.sendEagerly?.();
+  }
+
   status(): ReturnType<Role['status']> {
     if (!this.isInSet) return undefined;
     const { haConnectionInfo } = this.runtimeInfo();

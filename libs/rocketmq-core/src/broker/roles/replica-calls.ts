@@ -7,7 +7,7 @@ import {
   type Command,
   type HeaderOf,
 } from '../../protocol/index.js';
-import type { Answer } from '../../remoting/index.js';
+import type { Answer, CallOptions } from '../../remoting/index.js';
 import type { RoleParts } from './role-parts.js';
 
 /** As Java: the requests of BrokerOuterAPI. */
@@ -24,9 +24,14 @@ function succeeded<C extends Command>(command: C, answer: Answer<C>): Answer<C> 
 /** Whether a `Call` has failed because the other broker does not accept the credentials of this one. */
 export const isLoginRefusal = (error: unknown): boolean => isOperationFailed(error) && error.cause === ResponseCode.NO_PERMISSION;
 
-export function callsTo(address: string, { client }: Pick<RoleParts, 'client'>, signal: AbortSignal, timeoutMs = TIMEOUT_MS): Call {
+export function callsTo(
+  address: string,
+  { client }: Pick<RoleParts, 'client'>,
+  signal: AbortSignal,
+  options: Partial<CallOptions> = {},
+): Call {
   return async (command, header, acceptedCode) => {
-    const answer = await client.invoke(address, command, header, { timeoutMs, signal });
+    const answer = await client.invoke(address, command, header, { timeoutMs: TIMEOUT_MS, signal, ...options });
     return answer.code === acceptedCode ? answer : succeeded(command, answer);
   };
 }

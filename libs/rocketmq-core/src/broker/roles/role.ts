@@ -40,6 +40,8 @@ export interface Role {
   readonly isPromoted?: boolean;
   /** Called once the broker has tried to register and has not been refused. */
   registered?(): void;
+  /** Master: a promoted slave waits for the name, so a crash would strand whatever that slave has not received. */
+  expectSuccessor?(): void;
   /** Slave: there may be a new master. */
   findMaster?(): void;
   /** Slave in controller mode: the controller has named another master, or none. */

@@ -17,6 +17,9 @@ export const NAME_REGAINED = 'nameRegained';
 /** A master has the term 0 until it is first accepted, so a newcomer never displaces a live one, whatever its clock says. */
 export const FIRST_TERM = 1;
 
+/** An ext field of GET_BROKER_HA_STATUS, by which a promoted slave tells its master that it takes over when that master ends. */
+export const AWAITS_NAME = 'awaitsName';
+
 export const MasterClaim = defineBody('MasterClaim', {
   /** Together with the address, it identifies the process. */
   bootTimestamp: always(long, 0),
