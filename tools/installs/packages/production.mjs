@@ -15,7 +15,7 @@ const textOf = (wanted) => blocks.flatMap(({ language, text }) => (language === 
 /** The page promises that the shop keeps running, and that the backup is usable. */
 const AFTERWARDS = `
 curl -fs http://127.0.0.1:3000/orders -H 'Content-Type: application/json' -d '{"id":"2","item":"book"}'
-rocketmq checkBackup --from backup
+rocketmq checkBackup --from backup-*
 echo 'the page has ended'
 wait
 `;
