@@ -34,6 +34,7 @@ const SCOPE = Symbol.for('nest-rocketmq.mongodb-scope');
 const WRAPPED = Symbol.for('nest-rocketmq.mongodb-wrapped');
 const OWNER = Symbol.for('nest-rocketmq.mongodb-transaction');
 const ADDITIONS = Symbol.for('nest-rocketmq.mongodb-additions');
+const USE = Symbol.for('nest-rocketmq.mongodb-use');
 /** A client may have an Observer under this key, which sees the application's operations inside and outside transactions. */
 export const OBSERVER = Symbol.for('nest-rocketmq.mongodb-observer');
 
@@ -53,6 +54,8 @@ interface Target {
   readonly [OBSERVER]?: Observer;
   /** The running calls of `outbox.add` on a session. */
   readonly [ADDITIONS]?: Set<Promise<unknown>>;
+  /** Tells the watch that the calling code uses the transaction that the application has begun on a session. */
+  readonly [USE]?: () => void;
 }
 
 /** A document of Mongoose. */
@@ -99,6 +102,8 @@ function wrapperOf(prototype: object, findClient: (self: Target) => Target | und
     Reflect.set(prototype, name, function (this: Target, ...args: unknown[]) {
       const options = (args[at] ?? undefined) as Document | undefined;
       if (options?.[DIRECT] === true) return original.apply(this, args);
+      const { [USE]: use } = Object(options?.session) as Target;
+      use?.();
       const level = levelOf(findClient(this) ?? {});
       const transaction = ownerOf(options?.session) ?? (typeof level === 'object' ? uncommitted(level.transaction) : undefined);
       const proceed = (other?: Document, given = args) =>
@@ -158,11 +163,19 @@ const operating = (method: string, kind: Operation['kind']) => (call: Call) => {
   return kind === 'cursor' ? openCursor(call, operation, observe) : observe(() => runOperation(call, operation));
 };
 
+/** A session may be used for several transactions, one after the other. */
+function watchByHand(session: Target & Session): void {
+  const watch = watchOf(clientOf(session));
+  if (!watch.isActive) return;
+  const use: () => void = watch.begin(() => session[USE] === use && session.inTransaction());
+  Reflect.defineProperty(session, USE, { value: use, configurable: true });
+}
+
 function joinSessions(wrap: Wrap): void {
   wrap('startTransaction', 0, (call) => {
     const { transaction } = call;
     call.proceed();
-    if (transaction?.status !== 'open') return;
+    if (transaction?.status !== 'open') return watchByHand(call.self as Target & Session);
     setOwner(call.self, transaction);
     transaction.beginInner(call.self as Session);
   });

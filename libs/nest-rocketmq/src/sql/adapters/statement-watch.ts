@@ -8,11 +8,11 @@ import { overrideShared } from './shared-methods.js';
 
 const WATCHED = Symbol.for('nest-rocketmq.statement-watch');
 /** Spares almost all other statements the classifier. */
-const CONTROL = /^(BEGIN|START|COMMIT|END|ROLLBACK|ABORT|SET|PREPARE)\b/i;
+const CONTROL = /^(BEGIN|START|COMMIT|END|ROLLBACK|ABORT|SET|PREPARE|ALTER|CREATE|DROP|RENAME|TRUNCATE|LOCK)\b/i;
 
 const isReadOnly = ({ head }: Statement) =>
   /^(BEGIN|START|SET)\b.*(\bREAD\s+ONLY|\b((DEFAULT_)?TRANSACTION|TX)_READ_ONLY\s*(=|TO)\s*'?(ON|TRUE|1))\b/s.test(head);
-const isBoundary = ({ kind }: Statement) => kind === 'begin' || kind === 'commit' || kind === 'rollback' || kind === 'script';
+const isBoundary = ({ kind }: Statement) => ['begin', 'commit', 'rollback', 'committing', 'script'].includes(kind);
 
 /** Dismisses the transactions of the calling code if the text changes their state. @returns the statements that do */
 export function noteStatements(watch: TransactionWatch, dialect: DatabaseDialect, text: string): Statement[] {

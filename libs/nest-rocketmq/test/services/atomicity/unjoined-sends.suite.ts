@@ -31,8 +31,8 @@ export function unjoinedSqlSends(world: World): void {
 
   it('logs no warning once a statement has ended the transaction or made it read-only', async () => {
     const { template, warnings } = await world.start({ ...options, rocketmq: { defaults: '0.6' } });
-    // MySQL cannot change the access mode of an open transaction.
-    const statements = ['/* by hand */ COMMIT', ...(world.dialect === 'postgres' ? ['SET TRANSACTION READ ONLY'] : [])];
+    // MySQL cannot change the access mode of an open transaction, and commits implicitly before DDL.
+    const statements = ['/* by hand */ COMMIT', world.dialect === 'postgres' ? 'SET TRANSACTION READ ONLY' : 'DROP TABLE IF EXISTS absent'];
     for (const begin of world.library.ordinary.transactions)
       for (const text of statements)
         await begin(async (run) => {

@@ -3,14 +3,35 @@ import mongoose, { type Connection } from 'mongoose';
 import { mongodbAdapter, mongooseAdapter } from '../../../src/index.js';
 import { unjoinedSends, type OwnTransaction } from '../../backend/unjoined-sends.suite.js';
 import { instrumented } from '../../instrumented.js';
+import { signal } from '../../listening.js';
 import type { MongoWorld } from './mongo-world.js';
 
 const declined = new Error('declined');
 
+/** A transaction that is begun by hand is noticed once its code has used it after an await. */
+const byHand = (connection: Connection, write: (session: ClientSession) => Promise<unknown>): OwnTransaction => ({
+  isManual: true,
+  async begin(work) {
+    const session = await connection.startSession();
+    session.startTransaction();
+    try {
+      await write(session);
+      await write(session);
+      await work();
+      await session.commitTransaction();
+    } finally {
+      await session.endSession();
+    }
+  },
+});
+
 export function ownSessions(world: MongoWorld): void {
   let connection: Connection;
+  let Note: mongoose.Model<{ text?: string }>;
   beforeAll(async () => {
     connection = await mongoose.createConnection(world.server.url).asPromise();
+    Note = connection.model('Note', new mongoose.Schema<{ text?: string }>({ text: String }));
+    await Note.init();
   });
   afterAll(() => connection.close());
 
@@ -21,6 +42,7 @@ export function ownSessions(world: MongoWorld): void {
     const ways: OwnTransaction[] = [
       { isManual: false, begin: (work) => connection.transaction(work) },
       { isManual: false, begin: (work) => connection.getClient().withSession((session) => session.withTransaction(work)) },
+      byHand(connection, (session) => new Note().save({ session })),
     ];
     return { ...service, ways, published: () => world.published() };
   });
@@ -35,6 +57,21 @@ export function ownSessions(world: MongoWorld): void {
           await template.send(world.topic, 1);
         }),
       );
+    expect([await world.published(), warnings]).toEqual([[1, 1], []]);
+  });
+
+  it('logs no warning for a send that starts beside a transaction on a session that its caller holds', async () => {
+    const { template, warnings } = await world.start();
+    const [used, sent] = [signal(), signal()];
+    const save = async (session: ClientSession) => {
+      session.startTransaction();
+      for (const n of [1, 2]) await world.client.db().collection('orders').findOne({ n }, { session });
+      used.fire();
+      await sent.fired;
+      await session.commitTransaction();
+    };
+    const send = () => template.send(world.topic, 1);
+    await world.client.withSession((session) => Promise.all([save(session), send(), used.fired.then(send).then(() => sent.fire())]));
     expect([await world.published(), warnings]).toEqual([[1, 1], []]);
   });
 
