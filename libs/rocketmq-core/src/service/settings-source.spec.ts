@@ -19,6 +19,14 @@ describe('collectSettings', () => {
     expect(values).toEqual({ listenPort: 3, brokerIP1: '10.0.0.1', namesrvAddr: '', storePathRootDir: '/env' });
   });
 
+  it('ignores the variable that Kubernetes sets for a service with the name of a port setting', () => {
+    const collect = (value: string) =>
+      collectSettings(table, { file: 'listenPort=1', env: { ROCKETMQ_LISTEN_PORT: value }, flags: new Map() });
+    for (const link of ['tcp://10.96.0.7:9876', 'tcp://[fd00::7]:9876'])
+      expect(collect(link)).toMatchObject({ values: { listenPort: 1 }, problems: [], doubts: [] });
+    expect(collect('10.96.0.7:9876').problems).toEqual([expect.stringContaining('ROCKETMQ_LISTEN_PORT')]);
+  });
+
   it('takes NAMESRV_ADDR as Apache does, below its own variable', () => {
     const flags = new Map<string, string>();
     expect(collectSettings(table, { env: { NAMESRV_ADDR: 'a:1' }, flags }).values.namesrvAddr).toBe('a:1');

@@ -66,7 +66,7 @@ export function collectSettings<T extends SettingTable>(table: T, sources: Setti
   };
   const setFromEnvironment = (key: string, name: string) => {
     const value = env[name] ?? '';
-    if (value.trim() !== '') setWritten(key, value, name);
+    if (value.trim() !== '' && !isServiceLink(name, value)) setWritten(key, value, name);
   };
   for (const { line, key, value } of readSettingsFile(file)) setWritten(key, value, `line ${line} of the file`);
   const isUnset = ({ key }: { key: string }) => !given.get(key)?.value.trim();
@@ -81,6 +81,9 @@ export function collectSettings<T extends SettingTable>(table: T, sources: Setti
   const source = new Map([...given].map(([key, { value }]) => [key, value]));
   return { ...parseSettings(table, source, (key) => given.get(key)?.place ?? ''), given, doubts, fromJava };
 }
+
+/** For a service named `rocketmq-console`, Kubernetes sets `ROCKETMQ_CONSOLE_PORT=tcp://10.0.0.1:8082` in every pod of the namespace. */
+const isServiceLink = (name: string, value: string): boolean => name.endsWith('_PORT') && /^(tcp|udp|sctp):\/\//.test(value);
 
 const overridden = ({ key, source }: JavaSetting, given: ReadonlyMap<string, GivenValue>): string =>
   `${source} is ignored, because ${key} is also set${given.get(key)?.place ?? ''}`;
