@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { manifest, projects } from './build/tree.mjs';
 import { fullTarballName, packFull } from './release/full-package.mjs';
+import { serverEngines, SERVERS } from './release/server-engines.mjs';
 import { ALWAYS_PACKED, copyPackage, packCopies, withStaging, writeManifest } from './release/staging.mjs';
 
 /** npm's trusted publishing requires that a manifest names the repository whose workflow publishes it. Outside GitHub Actions, the repository is unknown. */
@@ -20,7 +21,9 @@ const packSeparately = (packages, out, fields) =>
     for (const project of packages) copyPackage(project, join(staging, project), { ...manifest(project), ...fields });
     for (const name of [...ALWAYS_PACKED, 'NOTICE']) cpSync(name, join(staging, name));
     writeManifest(staging, { ...manifest('.'), ...fields });
-    packCopies(staging, ['.', ...packages], out);
+    packCopies(staging, ['.'], out);
+    for (const project of SERVERS) writeManifest(join(staging, project), { ...manifest(project), ...fields, engines: serverEngines });
+    packCopies(staging, packages, out);
   });
 
 /** @returns the section of the changelog @throws Error when tag, chart or changelog name another version than the packages */

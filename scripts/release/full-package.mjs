@@ -19,6 +19,8 @@ const INCLUDED = {
 };
 /** The folder in the full package and the project of each part. */
 export const PARTS = [['', MAIN], ...Object.entries(INCLUDED)];
+/** Stands in for the `exports` of a server, which has none. */
+const ALL_FILES = { './*': './*' };
 const SPECIFIER = new RegExp(
   String.raw`(?<=\b(?:from |import |import\(|require\(|require\.resolve\()['"])rocketmq-(?=(?:${Object.keys(INCLUDED).join('|')})[/'"])`,
   'g',
@@ -45,7 +47,7 @@ export function fullManifest() {
   );
   const isOptional = (name) =>
     [main, ...parts].every((one) => one.peerDependencies?.[name] === undefined || one.peerDependenciesMeta?.[name]?.optional);
-  const entries = parts.flatMap(({ folder, exports = {} }) =>
+  const entries = parts.flatMap(({ folder, exports = ALL_FILES }) =>
     Object.entries(under(folder, exports)).map(([path, target]) => [folder + path.slice(1), target]),
   );
   // For the module resolution `node10`, which ignores `exports`.

@@ -3,6 +3,7 @@
 // right release of Node.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { serverEngines } from '../../scripts/release/server-engines.mjs';
 
 const violations = [];
 const read = (path) => readFileSync(path, 'utf8');
@@ -83,8 +84,7 @@ const controllerPort = /CONTROLLER_ADDR: [\w-]+:(\d+)/.exec(read('docker/compose
 const wanted = [namesrvPort, controllerPort, brokerPort, brokerPort - 2, brokerPort + 1, grpcPort, consolePort, managementPort].join(' ');
 expect(of('EXPOSE').join(' ') === wanted, `EXPOSE ${of('EXPOSE').join(' ')}: the ports are ${wanted}`);
 // The images use the newest major version of Node that the broker names.
-const { engines } = JSON.parse(read('apps/broker/package.json'));
-const [, newest] = /(\d+)\.\d+\.\d+$/.exec(engines.node);
+const [, newest] = /(\d+)\.\d+\.\d+$/.exec(serverEngines.node);
 for (const file of ['Dockerfile', 'apps/sample-order/standalone/Dockerfile'])
   for (const [, image] of read(file).matchAll(/^FROM (\S+)/gm))
     expect(image.startsWith(`node:${newest}-`), `${file} uses ${image} instead of Node ${newest}`);

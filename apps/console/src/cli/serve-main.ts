@@ -9,5 +9,6 @@ function explainMissingServers(error: NodeJS.ErrnoException): never {
   process.exit(1);
 }
 
-const { runMain, runServe } = await import('rocketmq-broker/serve').catch(explainMissingServers);
+// rocketmq-broker has no `exports`, which would break the paths without a file extension that programs resolve in it.
+const { runMain, runServe } = await import('rocketmq-broker/dist/serve/index.js').catch(explainMissingServers);
 process.exit(await runMain((door) => runServe(door, startConsole)));

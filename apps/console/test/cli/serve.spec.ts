@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runServe } from 'rocketmq-broker/serve';
+import { runServe } from 'rocketmq-broker/dist/serve/index.js';
 import { bySql, ClientInstance, type ClientOptions } from 'rocketmq-core/client';
 import type { ProcessDoor } from 'rocketmq-core/service';
 import { eventually, freeListenPort, ScriptedProcess } from 'rocketmq-core/testing';

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { runServe } from 'rocketmq-broker/serve';
+import { runServe } from 'rocketmq-broker/dist/serve/index.js';
 import { freeListenPort, ScriptedProcess } from 'rocketmq-core/testing';
 import { generate } from 'selfsigned';
 import { startConsole } from '../../src/server/index.js';
