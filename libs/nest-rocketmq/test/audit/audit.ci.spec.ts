@@ -337,6 +337,12 @@ describe('an audit that cannot check everything', () => {
     await expect(billing.audit()).rejects.toThrow('billing-hosted cannot be audited, because the cluster is behind a proxy');
   });
 
+  it('shows in its error that a time or a limit was given as a string', async () => {
+    const billing = await deployed();
+    await expect(billing.audit({ since: '2026-03-01' as never })).rejects.toThrow("since is '2026-03-01', but must be a valid Date");
+    await expect(billing.audit({ limit: '5' as never })).rejects.toThrow("limit is '5', but must be a whole number");
+  });
+
   it.each([{ since: undefined }, { since: new Date(NaN) }, { since: new Date(8e15) }, { until: 'now' }, { limit: -1 }, { limit: 1e6 }])(
     'refuses the options %j',
     async (options) => {
@@ -387,7 +393,8 @@ describe('the finding of an audit', () => {
     const { messageId, storedAt, keys } = report.missing[0]!;
     const text =
       `bill has passed 2 messages in ${topic} without effect, beginning with ${messageId} at ${storedAt.toISOString()}. ` +
-      `To fix this: run "rocketmq resetOffsetByTime -g ${group} -t ${topic} -s ${storedAt.toISOString()}", then audit that period again`;
+      'To fix this: confirm in your data that this message had no effect, ' +
+      `run "rocketmq resetOffsetByTime -g ${group} -t ${topic} -s ${storedAt.toISOString()}", then audit that period again`;
     expect(await health.check()).toMatchObject({ rocketmq: { status: 'degraded', error: text } });
     expect(await count()).toContainEqual({ labels: { connection: 'default', kind: 'no-effect', group }, value: 1 });
     const { items } = await admin.members.ofGroup(group);

@@ -49,7 +49,9 @@ export class AuditFindings {
       const time = storedAt.toISOString();
       const text =
         `${listener} has passed ${messages} in ${topic} without effect, beginning with ${messageId} at ${time}. ` +
-        `To fix this: run "rocketmq resetOffsetByTime -g ${nameInCluster(group)} -t ${nameInCluster(topic)} -s ${time}", then audit that period again`;
+        // A message that was handled before its listener became idempotent has no key either, and a reset would repeat its work.
+        'To fix this: confirm in your data that this message had no effect, ' +
+        `run "rocketmq resetOffsetByTime -g ${nameInCluster(group)} -t ${nameInCluster(topic)} -s ${time}", then audit that period again`;
       return { kind: 'no-effect', text, group, messageId, ...(keys[0] !== undefined && { key: keys[0] }) };
     });
   }

@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { InvalidInput, withoutPasswords } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
 import type { GroupRunner } from '../group-runner.js';
@@ -12,7 +13,7 @@ const LISTED_MAX = 100_000;
 function timeOf(field: string, date: Date | undefined): number {
   // A Date from another realm, as in Jest, fails `instanceof`.
   const timeMs = typeof date?.getTime === 'function' ? date.getTime() : NaN;
-  if (Number.isNaN(timeMs)) throw new InvalidInput(field, `${field} is ${String(date)}, but must be a valid Date`);
+  if (Number.isNaN(timeMs)) throw new InvalidInput(field, `${field} is ${inspect(date)}, but must be a valid Date`);
   return Math.max(0, timeMs);
 }
 
@@ -22,7 +23,7 @@ function checkedOptions(options: Partial<AuditOptions> = {}, nowMs: number) {
   const [sinceMs, untilMs] = [timeOf('since', since), Math.min(until === undefined ? nowMs : timeOf('until', until), nowMs)];
   if (sinceMs > untilMs) throw new InvalidInput('since', 'since must not be later than until, or lie in the future');
   if (!Number.isInteger(limit) || limit < 0 || limit > LISTED_MAX)
-    throw new InvalidInput('limit', `limit is ${limit}, but must be a whole number from 0 to ${LISTED_MAX}`);
+    throw new InvalidInput('limit', `limit is ${inspect(limit)}, but must be a whole number from 0 to ${LISTED_MAX}`);
   return { ...options, sinceMs, untilMs, limit };
 }
 
