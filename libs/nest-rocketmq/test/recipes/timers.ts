@@ -18,7 +18,7 @@ export class Timer {
   @PrimaryColumn() name!: string;
   @Column() destination!: string;
   @Column('json') payload!: object;
-  @Column('double precision') everyMs!: number;
+  @Column('double precision', { name: 'every_ms' }) everyMs!: number;
   @Column('double precision') dueAt!: number;
   @Index() @Column('double precision') attemptAt!: number;
 }
@@ -47,7 +47,7 @@ export class Timers {
       .createQueryBuilder()
       .insert()
       .values({ name, destination, payload: {}, everyMs, ...due(+at) })
-      .orUpdate(['destination', 'everyMs'], ['name'])
+      .orUpdate(['destination', 'every_ms'], ['name'])
       .execute();
   }
 

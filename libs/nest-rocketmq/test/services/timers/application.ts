@@ -1,7 +1,7 @@
 import { Module, type INestApplicationContext } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { TypeOrmModule } from '@nestjs/typeorm';
-import { DataSource } from 'typeorm';
+import { DataSource, DefaultNamingStrategy } from 'typeorm';
 import { RocketMQDatabaseModule, RocketMQModule, typeOrmAdapter, type DatabaseDialect } from '../../../src/index.js';
 import { Timer, Timers } from '../../recipes/timers.js';
 
@@ -11,11 +11,18 @@ export interface Servers {
   readonly namesrvAddr: string;
 }
 
+/** Many applications rename their columns like this, and the recipe must not depend on the default names. */
+export class SnakeCase extends DefaultNamingStrategy {
+  override columnName(property: string, customName: string | undefined): string {
+    return customName ?? property.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+  }
+}
+
 /** @param note receives each warning and error */
 export function startApplication({ dialect, url, namesrvAddr }: Servers, note: (text: string) => void): Promise<INestApplicationContext> {
   @Module({
     imports: [
-      TypeOrmModule.forRoot({ type: dialect, url, entities: [Timer] }),
+      TypeOrmModule.forRoot({ type: dialect, url, entities: [Timer], namingStrategy: new SnakeCase() }),
       TypeOrmModule.forFeature([Timer]),
       RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr }),
       RocketMQDatabaseModule.forRootAsync({

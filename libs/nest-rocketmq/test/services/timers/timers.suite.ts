@@ -11,7 +11,7 @@ import { RocketMQTesting } from '../../../testing/index.js';
 import { Timer, Timers } from '../../recipes/timers.js';
 import { compileNest } from '../../shutdown/compiled-nest.js';
 import type { DatabaseServer } from '../database/world.js';
-import { startApplication } from './application.js';
+import { SnakeCase, startApplication } from './application.js';
 
 const HOUR_MS = 3_600_000;
 const inHours = (hours: number) => new Date(Date.now() + hours * HOUR_MS);
@@ -28,7 +28,13 @@ export function describeTimers(dialect: DatabaseDialect, startServer: () => Prom
   beforeAll(async () => {
     Logger.overrideLogger(false);
     server = await startServer();
-    admin = await new DataSource({ type: dialect, url: server.url, entities: [Timer], synchronize: true }).initialize();
+    admin = await new DataSource({
+      type: dialect,
+      url: server.url,
+      entities: [Timer],
+      namingStrategy: new SnakeCase(),
+      synchronize: true,
+    }).initialize();
     table = admin.getRepository(Timer);
   });
   afterAll(async () => {
