@@ -5,6 +5,7 @@ import { rowsOf } from '../../../src/sql/base/database-adapter.js';
 import { causeText, isOutage } from '../../../src/supervision/driver-errors.js';
 import { abortedCalls } from './aborts.suite.js';
 import { idempotencyContract, lockingContract, MANY, sendingContract, startupContract } from './adapter.suite.js';
+import { auditLoad } from './audit.suite.js';
 import { conflicts, slowListeners } from './contention.suite.js';
 import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
 import { driver, prisma, type Library, type OpenLibrary } from './libraries.js';
@@ -137,6 +138,7 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
   describe('races and faults', () => {
     const world = new World(dialect, () => driver(dialect, server.url));
     for (const races of [checkRaces, keyRaces, relayRaces, sharedOutbox]) races(world);
+    auditLoad(world);
     const runsOn = (inCi: typeof dialect) => isLong || dialect === inCi;
     if (runsOn('postgres')) outboxLimits(world);
     if (runsOn('mysql')) outboxFailures(world);
