@@ -194,6 +194,12 @@ describe('the period of an audit', () => {
     expect(report.since.getTime()).toBeGreaterThan(report.until.getTime() - HOUR_MS);
   });
 
+  it('finds a loss if the keys never expire', async () => {
+    const billing = await deployed({ idempotent: { ttlMs: Infinity } });
+    await billing.skip(['skipped']);
+    expect(await billing.audit()).toMatchObject({ complete: true, limitedBy: undefined, handled: 0, missingCount: 1 });
+  });
+
   it.each(['last', 'timestamp'])('begins where a group with consumeFrom: %s has started, also after a restart', async (from) => {
     const testing = await ownBroker({ broker: { accessMessageInMemoryMaxRatio: 0 } });
     const billing = await open({}, testing);
@@ -363,12 +369,30 @@ describe('an audit beside traffic', () => {
     const [before, progress] = [await offsets(), [] as number[]];
     const report = await billing.audit({ onProgress: ({ checked }) => progress.push(checked) });
     expect([report.missingCount, report.missing.length, report.waiting, progress.length, progress.at(-1)]).toEqual([
-      1100, 1000, 1, 4, 1101,
+      1100, 1000, 1, 6, 1101,
     ]);
     const times = report.missing.map(({ storedAt }) => storedAt.getTime());
     expect(times).toEqual(times.toSorted((a, b) => a - b));
     expect(await billing.audit({ limit: 1 })).toMatchObject({ missingCount: 1100, missing: [{ storedAt: new Date(times[0]!) }] });
     expect([await offsets(), events, billing.charges]).toEqual([before, [], []]);
+  });
+
+  it('checks every message although the listener is removed meanwhile', async () => {
+    let removal: Promise<void> | undefined;
+    const decode = async (body: Buffer) => {
+      await (removal ??= billing.registry.unregister('bill'));
+      return JSON.parse(String(body)) as unknown;
+    };
+    const billing = await deployed({ selector: { tag: 'placed' }, idempotent: byId, codec: { encode: () => Buffer.of(), decode } });
+    await billing.registry.register({
+      id: 'other',
+      topic: billing.topic,
+      group: billing.group,
+      selector: { tag: 'other' },
+      handler: () => undefined,
+    });
+    await billing.skip(idsOf('skipped', 4));
+    expect(await billing.audit()).toMatchObject({ complete: true, checked: 4, missingCount: 4 });
   });
 
   it('stops at its signal, and at the shutdown of the application', async () => {

@@ -8,7 +8,7 @@ export interface AuditOptions {
   readonly limit?: number;
   /** Aborts the audit, which then rejects with the reason of the signal. */
   readonly signal?: AbortSignal;
-  /** Called about every 500 messages, with the number that the audit has checked so far. */
+  /** Called about every 250 messages, with the number that the audit has checked so far. */
   readonly onProgress?: (progress: { readonly checked: number }) => void;
 }
 

@@ -1,12 +1,12 @@
 // The offsets are read before the keys. A listener commits its key before its offset passes the message, so a passed message without a key has
 // either failed or had no effect. The brokers then tell which of these are still on their way, or are dead letters.
-import type { AdminClient, Clock, ReceivedMessage, StorePeriod } from 'rocketmq-core/client';
+import type { AdminClient, Clock, StorePeriod } from 'rocketmq-core/client';
 import { DecodeError } from '../../errors.js';
-import { isPromise } from '../../is-promise.js';
 import type { ConsumeFrom } from '../../listener/listener-options.js';
 import { causeText } from '../../supervision/driver-errors.js';
 import type { AuditLimit, AuditReport, MissingMessage } from './audit-report.js';
-import { absentKeys, type AuditedListener, type AuditedListeners, type ExpectedKey, KEYS_PER_READ } from './audited-listeners.js';
+import type { AuditedListener, AuditedListeners } from './audited-listeners.js';
+import { Candidate, type ExpectedKey, lookUpKeys } from './candidate.js';
 
 type Snapshot = ReturnType<AdminClient['groupSnapshot']>;
 type Count = 'checked' | 'handled' | 'waiting' | 'retrying' | 'dead' | 'exempt' | 'undecided' | 'missingCount';
@@ -33,23 +33,14 @@ export interface GroupStart {
   readonly subscribedAtMs: number | undefined;
 }
 
-/** A message without its body, so that thousands of them take little memory. */
-interface Candidate extends Pick<ReceivedMessage, 'messageId' | 'keys' | 'tags' | 'queue' | 'queueOffset' | 'storeTimestamp'> {
-  /** The keys that have not been found. */
-  expected: readonly ExpectedKey[];
-  /** Whether the message should have a key at all. */
-  readonly hasKey: boolean;
-  /** Why its key could not be made. */
-  readonly failure: { readonly listener: string; readonly error: unknown } | undefined;
-}
-
+/** A prepared statement has a limited number of parameters, and a message can have two keys. */
+const MESSAGES_PER_READ = 250;
 /** Each search for the fates of this many messages reads the retries and dead letters again. */
 const SUSPECTS_MAX = 20_000;
 /** Allows for the clocks of the broker and of the database. */
 const EXPIRY_MARGIN_MS = 60_000;
 
-const isHandled = ({ hasKey, expected, failure }: Candidate) => hasKey && expected.length === 0 && failure === undefined;
-const nameOf = ({ listener, entry }: ExpectedKey) => `${listener.id} ${entry.key}`;
+const nameOf = ({ listener, key }: ExpectedKey) => `${listener.id} ${key}`;
 
 /** Audits the messages of one topic. */
 export class TopicAudit {
@@ -96,8 +87,8 @@ export class TopicAudit {
   private count(candidate: Candidate): void {
     const { snapshot, counts } = this.run;
     counts.checked += 1;
-    if (!candidate.hasKey) counts.exempt += 1;
-    else if (isHandled(candidate)) counts.handled += 1;
+    if (candidate.isExempt) counts.exempt += 1;
+    else if (candidate.isHandled) counts.handled += 1;
     else if (snapshot.isPassed(candidate)) this.suspects.push(candidate);
     else counts.waiting += 1;
   }
@@ -121,14 +112,14 @@ export class TopicAudit {
   /** A key of any listener proves that the group had started. For a group that is older than the period, the first read finds one. */
   private async firstHandledMs(latestMs: number): Promise<number> {
     const { snapshot } = this.run;
-    const isSkipped = (one: Candidate) => !isHandled(one) && snapshot.isPassed(one) && one.storeTimestamp >= this.sinceMs;
+    const isSkipped = (one: Candidate) => !one.isHandled && snapshot.isPassed(one) && one.storeTimestamp >= this.sinceMs;
     let [startMs, firstSkippedMs] = [latestMs, Infinity];
     for (const queue of snapshot.queuesOf(this.topic)) {
       const period = { begin: Math.max(0, this.keysSinceMs), end: startMs - 1 };
       for await (const candidates of this.withKeys(this.candidates(queue, period, () => true))) {
         this.run.proceed();
         firstSkippedMs = Math.min(firstSkippedMs, candidates.find(isSkipped)?.storeTimestamp ?? Infinity);
-        const handled = candidates.find(isHandled);
+        const handled = candidates.find(({ isHandled }) => isHandled);
         if (handled === undefined) continue;
         startMs = handled.storeTimestamp;
         break;
@@ -145,11 +136,15 @@ export class TopicAudit {
     this.suspects = [];
     const { fates, isComplete } = await snapshot.fatesOf(suspects);
     const expired = await this.expiredKeys(suspects.filter(({ messageId }) => !fates.has(messageId)));
+    const mayHaveExpired = (key: ExpectedKey, storedMs: number) => {
+      const earlierMs = expired.get(nameOf(key));
+      return earlierMs !== undefined && earlierMs >= storedMs - this.ttlMs;
+    };
     const { keysSinceMs } = this;
     const missing: MissingMessage[] = [];
-    for (const { messageId, keys, tags: tag, storeTimestamp, expected, failure } of suspects) {
+    for (const { messageId, keys, tag, storeTimestamp, expected, failure } of suspects) {
       const fate = fates.get(messageId);
-      const absent = expected.find((key) => (expired.get(nameOf(key)) ?? -Infinity) < storeTimestamp - this.ttlMs);
+      const absent = expected.find((key) => !key.isStored && !mayHaveExpired(key, storeTimestamp));
       // A body that its listener cannot decode becomes a dead letter, which is all that there is to know about it.
       if (failure !== undefined && (fate === undefined || !(failure.error instanceof DecodeError)))
         this.run.addFailure(
@@ -191,12 +186,12 @@ export class TopicAudit {
   private async *withKeys(batches: AsyncIterable<readonly Candidate[]>): AsyncIterable<readonly Candidate[]> {
     if (this.lacksKeys) return;
     for await (const candidates of batches) {
-      const absent = await absentKeys(candidates.flatMap(({ expected }) => expected)).catch((error: unknown) => {
-        this.run.addFailure('', `failed to read the idempotency keys: ${causeText(error)}`);
-      });
-      this.lacksKeys = absent === undefined;
-      if (absent === undefined) return;
-      for (const candidate of candidates) candidate.expected = candidate.expected.filter((key) => absent.has(key));
+      try {
+        await lookUpKeys(candidates);
+      } catch (error) {
+        this.lacksKeys = true;
+        return this.run.addFailure('', `failed to read the idempotency keys: ${causeText(error)}`);
+      }
       yield candidates;
     }
   }
@@ -211,38 +206,12 @@ export class TopicAudit {
     for await (const page of this.run.snapshot.read(queue, period)) {
       for (const message of page) {
         const listeners = this.run.listeners.of(message).filter(isWanted);
-        if (listeners.length > 0) batch.push(await candidateOf(message, listeners));
-        if (batch.length < 2 * KEYS_PER_READ) continue;
+        if (listeners.length > 0) batch.push(await Candidate.of(message, listeners));
+        if (batch.length < MESSAGES_PER_READ) continue;
         yield batch;
         batch = [];
       }
     }
     if (batch.length > 0) yield batch;
   }
-}
-
-async function candidateOf(message: ReceivedMessage, listeners: readonly AuditedListener[]): Promise<Candidate> {
-  const { messageId, keys, tags, queue, queueOffset, storeTimestamp } = message;
-  const expected: ExpectedKey[] = [];
-  let failure: Candidate['failure'];
-  for (const listener of listeners) {
-    try {
-      const made = listener.entryOf(message);
-      const entry = isPromise(made) ? await made : made;
-      if (entry !== undefined) expected.push({ listener, entry });
-    } catch (error) {
-      failure = { listener: listener.id, error };
-    }
-  }
-  return {
-    messageId,
-    keys,
-    tags,
-    queue,
-    queueOffset,
-    storeTimestamp,
-    expected,
-    failure,
-    hasKey: expected.length > 0 || failure !== undefined,
-  };
 }

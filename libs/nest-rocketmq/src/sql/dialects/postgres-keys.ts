@@ -49,15 +49,20 @@ function fingerprintsIn(table: string): KeySql['fingerprintOf'] {
   };
 }
 
-/** The LIMIT makes PostgreSQL look each key up in the index, whatever its statistics say. A lease leaves a row that has expired at the epoch. */
+/**
+ * The LIMIT makes PostgreSQL look each key up in the index, whatever its statistics say. A lease leaves a row that has expired at the epoch. The
+ * result is one short text, because `pg` keeps a query and its rows in memory until a full garbage collection.
+ */
 function readerOf(table: string): KeySql['read'] {
-  const find = `SELECT to_jsonb(stored) ->> 'fingerprint' AS own FROM ${table} AS stored
+  const find = `SELECT coalesce(to_jsonb(stored) ->> 'fingerprint', '') FROM ${table} AS stored
     WHERE consumer_group = $1::text AND message_key = wanted.name AND expires_at > 'epoch' LIMIT 1`;
   return async (query, group, names) => {
-    const wanted = `(VALUES ${names.map((_, at) => `(${at}, $${at + 2}::text)`).join(', ')}) AS wanted (place, name)`;
-    const result = await query(`SELECT place, own FROM ${wanted}, LATERAL (${find}) AS found`, [group, ...names.map(storedKey)]);
-    const rows = rowsOf<{ place: unknown; own: string | null }>(result, 'place', 'own');
-    return new Map(rows.map(({ place, own }) => [names[Number(place)] as string, own ?? undefined]));
+    const wanted = `unnest(ARRAY[${names.map((_, at) => `$${at + 2}`).join()}]::text[]) WITH ORDINALITY AS wanted (name, place)`;
+    const result = await query(`SELECT json_agg((${find}) ORDER BY place)::text AS found FROM ${wanted}`, [group, ...names.map(storedKey)]);
+    const found = JSON.parse(rowsOf<{ found: string | null }>(result, 'found')[0]?.found ?? '[]') as (string | null)[];
+    const stored = new Map<string, string | undefined>();
+    for (const [at, own] of found.entries()) if (own !== null) stored.set(names[at] as string, own === '' ? undefined : own);
+    return stored;
   };
 }
 
