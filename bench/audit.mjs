@@ -119,7 +119,8 @@ try {
   const report = [
     '# Audit',
     `${hardware()}, load average ${loadavg()[0].toFixed(0)}. An audit of messages of 500 bytes, with custom keys in PostgreSQL; one run. ` +
-      'All figures are those of the application. The longest pause is CPU time of the main thread, sampled every 5 ms.',
+      'All figures are those of the application, which has sent the messages before, so V8 has already enlarged its young generation. ' +
+      'The longest pause is CPU time of the main thread, sampled every 5 ms.',
     table(
       ['Messages', 'CPU time, s', 'Ratio to `messages.browse`', 'Peak heap and buffers, MiB', 'Without garbage, MiB', 'Longest pause, ms'],
       cells,
