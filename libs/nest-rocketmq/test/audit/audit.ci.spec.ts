@@ -349,13 +349,19 @@ describe('an audit that cannot check everything', () => {
     await expect(billing.audit({ limit: '5' as never })).rejects.toThrow("limit is '5', but must be a whole number");
   });
 
-  it.each([{ since: undefined }, { since: new Date(NaN) }, { since: new Date(8e15) }, { until: 'now' }, { limit: -1 }, { limit: 1e6 }])(
-    'refuses the options %j',
-    async (options) => {
-      const billing = await deployed();
-      await expect(billing.audit(options as unknown as AuditOptions)).rejects.toMatchObject({ field: Object.keys(options)[0] });
-    },
-  );
+  it.each([
+    { since: undefined },
+    { since: new Date(NaN) },
+    { since: new Date(8e15) },
+    { until: 'now' },
+    { limit: -1 },
+    { limit: 1e6 },
+    { signal: new AbortController() },
+    { onProgress: true },
+  ])('refuses the options %j', async (options) => {
+    const billing = await deployed();
+    await expect(billing.audit(options as unknown as AuditOptions)).rejects.toMatchObject({ field: Object.keys(options)[0] });
+  });
 });
 
 describe('an audit beside traffic', () => {

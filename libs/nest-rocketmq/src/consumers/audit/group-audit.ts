@@ -18,13 +18,17 @@ function timeOf(field: string, date: Date | undefined): number {
 }
 
 /** @throws InvalidInput */
-function checkedOptions(options: Partial<AuditOptions> = {}, nowMs: number) {
-  const { since, until, limit = LISTED } = options;
+function checkedOptions(options: Partial<AuditOptions> | undefined, nowMs: number) {
+  const { since, until, limit = LISTED, signal, onProgress } = options ?? {};
   const [sinceMs, untilMs] = [timeOf('since', since), Math.min(until === undefined ? nowMs : timeOf('until', until), nowMs)];
   if (sinceMs > untilMs) throw new InvalidInput('since', 'since must not be later than until, or lie in the future');
   if (!Number.isInteger(limit) || limit < 0 || limit > LISTED_MAX)
     throw new InvalidInput('limit', `limit is ${inspect(limit)}, but must be a whole number from 0 to ${LISTED_MAX}`);
-  return { ...options, sinceMs, untilMs, limit };
+  if (signal !== undefined && !(signal instanceof AbortSignal))
+    throw new InvalidInput('signal', `signal is ${inspect(signal)}, but must be an AbortSignal`);
+  if (onProgress !== undefined && typeof onProgress !== 'function')
+    throw new InvalidInput('onProgress', `onProgress is ${inspect(onProgress)}, but must be a function`);
+  return { sinceMs, untilMs, limit, signal, onProgress };
 }
 
 /** Returns the earliest of two lists of messages. The first list is sorted. */
