@@ -22,6 +22,10 @@ interface LedgerParts {
 
 /** Long enough for several rounds of checks. */
 const STALL_SECONDS = 3;
+const BLOCKED_DEBITS = {
+  postgres: `SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND query LIKE '%accounts%'`,
+  mysql: `SELECT id FROM information_schema.processlist WHERE info LIKE '%accounts%' AND id <> connection_id()`,
+};
 /** Each look counts all rows, and must leave the processors to the transfers. */
 const pollMsFor = (transfers: number) => 20 + transfers / 40;
 
@@ -97,6 +101,8 @@ export class Ledger {
     await adapter.transaction(async (tx) => {
       await adapter.query(tx, 'SELECT id FROM accounts FOR UPDATE', []);
       this.order(count);
+      // On a busy machine, the processes may need longer than the stall to begin their first transactions.
+      await this.until('a blocked debit', async () => (await select(this.library, BLOCKED_DEBITS[this.parts.dialect])).length > 0);
       await adapter.query(tx, `SELECT ${adapter.dialect === 'mysql' ? 'sleep' : 'pg_sleep'}(${STALL_SECONDS})`, []);
     });
   }
