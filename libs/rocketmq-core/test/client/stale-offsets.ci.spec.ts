@@ -99,6 +99,23 @@ describe('an offset that a consumer has kept from messages that are gone', () =>
       expect(await returned.pull('T', 5)).toMatchObject({ code: ResponseCode.SUCCESS });
     });
 
+    it.each([
+      ['a pull', () => returned.pull('T', 5)],
+      ['a pull with a commit', () => pullWithCommit(5, returned)],
+    ])('is set to 0 after %s has overtaken the first heartbeat', async (_, pull) => {
+      expect(await pull()).toMatchObject({ code: ResponseCode.SUCCESS });
+      await pull();
+      await returned.subscribe('G', subscriptionTo('T'));
+      expect(await pullWithCommit(8, returned)).toMatchObject(movedTo(0));
+    });
+
+    it('is kept if the consumer has read up to it before its first heartbeat', async () => {
+      await returned.pull('T', 0);
+      await pullWithCommit(5, returned);
+      await returned.subscribe('G', subscriptionTo('T'));
+      expect(await pullWithCommit(8, returned)).toMatchObject({ code: ResponseCode.PULL_NOT_FOUND });
+    });
+
     it('leads to the offset that others have committed in the new topic', async () => {
       await commit(admin, 3);
       await returned.subscribe('G', subscriptionTo('T'));

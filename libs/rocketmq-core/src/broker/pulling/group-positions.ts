@@ -71,8 +71,11 @@ export class GroupPositions {
 
   /** @returns where the consumer has to continue; undefined when it may pull at this offset */
   correctPull(peer: Peer, position: QueuePosition, queueOffset: number): number | undefined {
-    this.takeBackCommit(peer, position);
+    const isKnown = this.options.consumers.find(position.group) !== undefined;
+    if (isKnown) this.takeBackCommit(peer, position);
     if (this.isStale(peer, position, queueOffset)) return this.resumeOffset(position);
+    // A pull can overtake the first heartbeat, which shows whether the consumer may seek. Until then, a doubtful offset is served but not trusted.
+    if (!isKnown && this.isDoubtful(peer, position, queueOffset)) return undefined;
     if (this.hasPredecessor(position)) this.readerOf(peer, position).hasAcceptedPull = true;
     if (this.isDisplaced(position)) this.options.displacement?.resumed.add(this.clientKey(peer, position));
     if (this.hasMissedDeletion(peer, position)) this.readerOf(peer, position).hasMissedDeletion = false;
@@ -111,7 +114,11 @@ export class GroupPositions {
     reader.replacedOffset = undefined;
   }
 
-  private isStale(peer: Peer, position: QueuePosition, queueOffset: number): boolean {
+  private isDoubtful(peer: Peer, position: QueuePosition, queueOffset: number): boolean {
+    return this.findReader(peer, position)?.replacedOffset !== undefined || this.isStale(peer, position, queueOffset, true);
+  }
+
+  private isStale(peer: Peer, position: QueuePosition, queueOffset: number, assumesSharing = false): boolean {
     const { store } = this.options;
     const { topic, queueId } = position;
     const isUnchecked = this.isUnchecked(peer, position);
@@ -126,7 +133,7 @@ export class GroupPositions {
       isMaster: this.isMaster,
       queueEnd: store.nextQueueOffset(topic, queueId),
       resumeOffset: this.resumeOffset(position),
-      sharesOffsets: sharesOffsets(this.options.consumers.find(position.group)),
+      sharesOffsets: assumesSharing || sharesOffsets(this.options.consumers.find(position.group)),
     };
     return staleReason(queueOffset, facts) !== undefined;
   }
