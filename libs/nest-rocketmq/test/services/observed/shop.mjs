@@ -59,7 +59,12 @@ class OrdersController {
   }
 
   async sendUnjoined({ id }) {
-    await this.orders.client.transaction(() => this.orders.template.send('orders', id));
+    const { client, template } = this.orders;
+    await client.transaction(async (tx) => {
+      // Only a statement shows which code belongs to a transaction that was begun by hand.
+      if (library.beginsByHand) await client.insert(id, tx);
+      await template.send('orders', id);
+    });
   }
 
   /** Two such requests send one message twice, as a producer does that has lost the broker's answer. */
