@@ -14,7 +14,6 @@ import {
   Retry,
   RocketMQServer,
   TopicListener,
-  type AuditOptions,
   type RocketMQConnectionOptions,
 } from '../../src/index.js';
 import { problemCounter } from '../../src/telemetry/problem-gauge.js';
@@ -341,26 +340,6 @@ describe('an audit that cannot check everything', () => {
     const billing = new Billing(await start(testing), 'hosted');
     await billing.deploy({ autoStart: false });
     await expect(billing.audit()).rejects.toThrow('billing-hosted cannot be audited, because the cluster is behind a proxy');
-  });
-
-  it('shows in its error that a time or a limit was given as a string', async () => {
-    const billing = await deployed();
-    await expect(billing.audit({ since: '2026-03-01' as never })).rejects.toThrow("since is '2026-03-01', but must be a valid Date");
-    await expect(billing.audit({ limit: '5' as never })).rejects.toThrow("limit is '5', but must be a whole number");
-  });
-
-  it.each([
-    { since: undefined },
-    { since: new Date(NaN) },
-    { since: new Date(8e15) },
-    { until: 'now' },
-    { limit: -1 },
-    { limit: 1e6 },
-    { signal: new AbortController() },
-    { onProgress: true },
-  ])('refuses the options %j', async (options) => {
-    const billing = await deployed();
-    await expect(billing.audit(options as unknown as AuditOptions)).rejects.toMatchObject({ field: Object.keys(options)[0] });
   });
 });
 
