@@ -183,6 +183,24 @@ describe('a restart', () => {
 });
 
 describe('a power cut', () => {
+  it('finds the first offset of a group after a power cut that directly follows its commit', async () => {
+    const clock = new FakeClock();
+    const files = new MemoryFileSystem();
+    const settings = { storePathRootDir: '/store' };
+    await clock.until(fixture.start(settings, { clock, files }));
+    const client = fixture.client();
+    const group = { consumerGroup: 'G', topic: 'Auto', queueId: 0 };
+    await client.subscribe('G', subscriptionTo('Auto'));
+    for (const body of ['a', 'b', 'c']) await client.send('Auto', body);
+    await client.call(UpdateConsumerOffset, { ...group, commitOffset: 2 });
+    const after = files.picture('nothing', new SeededRandom(1));
+    await clock.until(fixture.stop());
+
+    await clock.until(fixture.start(settings, { clock, files: after }));
+    expect(await fixture.client().call(QueryConsumerOffset, group)).toMatchObject({ header: { offset: 2 } });
+    await clock.until(fixture.stop());
+  });
+
   it('leaves no offset ahead of the messages that it counts', async () => {
     const clock = new FakeClock();
     const files = new MemoryFileSystem();

@@ -35,7 +35,7 @@ import { frozen, offsetBody, type QueuePosition } from '../offsets/offset-table.
 import type { PopQueueState } from '../offsets/pop-queue-state.js';
 import { countsAsLag, doneCountOf } from '../stats/group-lags.js';
 import { queueCountOf } from '../tables/topic-table.js';
-import { commitAsReset, commitForAdmin, needsReset } from './admin-commit.js';
+import { commitAsReset, commitForAdmin, commitForConsumer, needsReset } from './commits.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 import { serve, serveWith, type RequestParts, type Requests } from './serve.js';
 import { anyBroker, offsetChange } from './served-by.js';
@@ -123,8 +123,7 @@ export const consumingRequests = {
     if (!positions.acceptsCommit(peer, position, commitOffset, ext.has(FROM_ADMIN)))
       return { code: ResponseCode.SUCCESS, remark: 'The offset is outdated' };
     if (ext.has(FROM_ADMIN)) return commitForAdmin(position, commitOffset, broker);
-    offsets.commit(position, commitOffset);
-    return { code: ResponseCode.SUCCESS };
+    return commitForConsumer(position, commitOffset, broker);
   }),
 
   InvokeBrokerToResetOffset: serveWith(InvokeBrokerToResetOffset, 'admin', offsetChange, invokeBrokerToResetOffset),

@@ -1,5 +1,5 @@
 import { RequestRejected } from '../../base/index.js';
-import { ResponseCode } from '../../protocol/index.js';
+import { isRetryTopic, ResponseCode } from '../../protocol/index.js';
 import type { Peer, Reply } from '../../remoting/index.js';
 import type { QueuePosition } from '../offsets/offset-table.js';
 import type { RequestParts } from './serve.js';
@@ -48,4 +48,20 @@ export async function commitForAdmin(position: QueuePosition, queueOffset: numbe
   offsets.commit(position, queueOffset);
   if (previous < 0 || queueOffset < previous) await offsetsSaved();
   return { code: ResponseCode.SUCCESS };
+}
+
+/**
+ * A group that loses its first offset in a crash starts at a later end of the queue, so that offset is saved before the answer. A retry topic is
+ * always read from its start.
+ */
+export function commitForConsumer(position: QueuePosition, queueOffset: number, { offsets, offsetsSaved }: Parts): Reply | Promise<Reply> {
+  const isStart = offsets.query(position) < 0 && !isRetryTopic(position.topic);
+  offsets.commit(position, queueOffset);
+  const reply = { code: ResponseCode.SUCCESS };
+  if (!isStart) return reply;
+  // The saver logs a failure. The messages of a broker with a full disk must still be consumed.
+  return offsetsSaved().then(
+    () => reply,
+    () => reply,
+  );
 }
