@@ -6,6 +6,7 @@ export interface DeliveryResult {
   readonly outcome: Outcome;
   readonly end: DeliveryEnd;
   readonly fate: Fate;
+  readonly isFateAssumed?: true;
   readonly requestEnd?: RequestEnd;
   readonly error?: Error;
   /** What the handler returned: the reply to a request. */

@@ -10,7 +10,7 @@ import { shownError } from '../query-errors.js';
  */
 export type Consequence =
   | Exclude<NextDelivery, { kind: 'retry' }>
-  | { readonly kind: 'retry'; readonly afterMs: number | undefined }
+  | { readonly kind: 'retry'; readonly afterMs: number | undefined; readonly isAssumed?: true }
   | { readonly kind: 'consumed' }
   | { readonly kind: 'paused' };
 
@@ -48,8 +48,13 @@ function durationText(ms: number): string {
   return `${Math.round((10 * ms) / unitMs) / 10} ${unit}`;
 }
 
+const UNKNOWN_LIMIT = "unless it has reached the group's retry limit, which could not be read";
+
 function consequenceText(next: Consequence): string {
-  if (next.kind === 'retry') return `will be redelivered${next.afterMs === undefined ? '' : ` in ${durationText(next.afterMs)}`}`;
+  if (next.kind === 'retry') {
+    const retry = `will be redelivered${next.afterMs === undefined ? '' : ` in ${durationText(next.afterMs)}`}`;
+    return next.isAssumed === true ? `${retry}, ${UNKNOWN_LIMIT}` : retry;
+  }
   if (next.kind === 'paused') return 'will be retried without using up an attempt, and the listener is paused';
   if (next.kind === 'dead letter') return 'becomes a dead letter';
   return next.kind === 'dropped' ? 'is dropped, because broadcast messages are not retried' : 'is treated as consumed';
@@ -84,6 +89,7 @@ export class FailureLog {
         attempt,
         end,
         fate: next.kind,
+        isFateAssumed: next.kind === 'retry' ? next.isAssumed : undefined,
         retryInMs: next.kind === 'retry' ? next.afterMs : undefined,
         // A handler that asks for another delivery, and one that was too slow, are known by their text.
         stack: error && (isLost || end === 'threw' || error.cause !== undefined) ? stackOf(error) : undefined,

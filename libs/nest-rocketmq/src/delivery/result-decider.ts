@@ -157,6 +157,7 @@ export class ResultDecider {
     const reason = outcome.kind === 'reject' ? reasonOf(outcome.reason, error) : undefined;
     const hint = failureHint(context.callState, error);
     this.failures.write({ message, group: context.getGroup(), listener: context.getListener(), end, error, reason, hint, next });
+    if (next.kind === 'retry' && next.isAssumed === true) return { ...result, fate: 'retry', isFateAssumed: true };
     return { ...result, fate: next.kind === 'dropped' ? outcomeTable[endOf[outcome.kind]].fate : next.kind };
   }
 }

@@ -14,6 +14,8 @@ export interface DeliveryReport {
   readonly requestEnd?: RequestEnd | undefined;
   /** What happened to the message. */
   readonly fate: Fate;
+  /** Set for a `retry` if the retry limit of the group could not be read, so that the broker may make a dead letter instead. */
+  readonly isFateAssumed?: true | undefined;
   /** The original error of a failed delivery. */
   readonly error: Error | undefined;
   /** Duration of the call in milliseconds. */

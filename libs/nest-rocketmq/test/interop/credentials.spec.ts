@@ -12,10 +12,11 @@ import {
 import { eventually } from 'rocketmq-core/testing';
 import { type SecuredCluster, startSecuredCluster, users } from '../../../rocketmq-core/test/kit/java-secured-cluster.js';
 import { RocketMQListener, RocketMQModule, RocketMQTemplate } from '../../src/index.js';
+import { startFailing } from '../failing-application.js';
 
 const versions = ['5.5.1', '4.9.7'] as const;
 const wrong: Credentials = { accessKey: users.shop.accessKey, secretKey: 'secret-of-yesterday' };
-const topics = ['plain', 'asked', 'deals', 'nested'];
+const topics = ['plain', 'asked', 'deals', 'nested', 'failing'];
 const errorOf = (work: Promise<unknown>): Promise<unknown> => work.then(() => 'it did not fail').catch((error: unknown) => error);
 
 describe.each(versions)('our clients at Apache brokers %s with access control', (version) => {
@@ -106,6 +107,31 @@ describe.each(versions)('our clients at Apache brokers %s with access control', 
     expect([await letters.dismiss(group), await letters.restore(group)]).toEqual([1, 1]);
     expect(await letters.redrive(group, { from: 'pending' })).toEqual({ seen: 1, redriven: 1, left: 0, unroutable: 0, ended: 'all' });
     expect((await letters.peek(group)).letters[0]).toMatchObject({ state: 'resent', reason: hasPolicies ? 'not today' : undefined });
+  });
+
+  it("say that a retry is assumed when the user may not read the group's retry limit", async () => {
+    const hasPolicies = version === '5.5.1';
+    const keys = hasPolicies ? { accessKey: 'reader', secretKey: 'secret-of-the-reader' } : users.shop;
+    if (hasPolicies) {
+      await admin.admin().users.create({ username: keys.accessKey, password: keys.secretKey });
+      await admin.admin().acls.put(
+        keys.accessKey,
+        ['Topic:failing', 'Group:failing-readers'].map((resource) => ({ resource, actions: ['Sub'], decision: 'Allow' })),
+      );
+    }
+    const producer = admin.producer({ group: 'failing' });
+    await producer.start();
+    await producer.send({ topic: 'failing', body: '{}' });
+    const app = await startFailing(namesrvAddr, keys, { topic: 'failing', group: 'failing-readers' });
+    try {
+      // The limit has certainly been asked for by the second attempt. Version 4.9 lets every user list the groups.
+      const [, second] = await app.reports.atLeast(2);
+      const line = app.lines.find((text) => text.includes('(attempt 2)'));
+      expect(second).toEqual({ fate: 'retry', isFateAssumed: hasPolicies ? true : undefined });
+      expect(line?.includes("unless it has reached the group's retry limit, which could not be read")).toBe(hasPolicies);
+    } finally {
+      await app.close();
+    }
   });
 
   it('tell a correct login from a wrong one', async () => {

@@ -26,6 +26,8 @@ export interface AccessOptions {
   readonly mayNameNone?: true;
   /** For a request that names a POP retry topic of its `consumerGroup` in place of the popped topic, and reads nothing from it. */
   readonly mayNamePopRetry?: true;
+  /** `Sub` suffices as well. Unlike in `actions`, a policy that denies `Sub` does not take away what the other actions allow. */
+  readonly isOpenToConsumers?: true;
 }
 
 /** What a client must be allowed to do, as the server reads it for each request. */
@@ -35,6 +37,7 @@ export interface AccessRule {
   readonly inBody: AccessOptions['inBody'];
   readonly mayNameNone: boolean;
   readonly mayNamePopRetry?: boolean;
+  readonly isOpenToConsumers?: boolean;
 }
 
 interface ResourceField {
@@ -44,7 +47,7 @@ interface ResourceField {
 }
 
 export function accessRuleOf(
-  { actions, inBody, mayNameNone, mayNamePopRetry }: AccessOptions,
+  { actions, inBody, mayNameNone, mayNamePopRetry, isOpenToConsumers }: AccessOptions,
   request: Readonly<Record<string, { readonly kind: { readonly resource?: ResourceMark }; readonly optional: boolean }>>,
 ): AccessRule {
   const fields = Object.entries(request).flatMap(([name, { kind, optional }]) =>
@@ -56,5 +59,6 @@ export function accessRuleOf(
     inBody,
     mayNameNone: mayNameNone === true,
     mayNamePopRetry: mayNamePopRetry === true,
+    isOpenToConsumers: isOpenToConsumers === true,
   };
 }

@@ -23,7 +23,7 @@ import { ConsumeFigures } from './delivery/consume-figures.js';
 import { type Consumption, consumptionOf } from './consumption.js';
 import type { DeliveryShare } from './delivery/delivery-shares.js';
 import { deliverDirectly } from './delivery/direct-delivery.js';
-import { nextDelivery, type NextDelivery } from './delivery/next-delivery.js';
+import { hasGroupLimit, nextDelivery, type NextDelivery } from './delivery/next-delivery.js';
 import { OtherGroups } from './delivery/other-groups.js';
 import type { Outage } from './delivery/outage-pause.js';
 import { RepeatedFailures } from './delivery/repeated-failures.js';
@@ -115,7 +115,11 @@ export class PushConsumer implements GroupConsumer {
       clock,
       logger,
     });
-    const run = () => this.consumption.offsets.commitAll();
+    const run = () => {
+      // Apache's brokers do not announce a new limit, and a failure cannot wait for it to be read.
+      if (parts.redelivery.recentGroupLimit([]) !== undefined) this.refreshGroupLimit();
+      return this.consumption.offsets.commitAll();
+    };
     this.committing = new Loop({ name: 'offset commit', clock, logger, periodMs: settings.persistConsumerOffsetIntervalMs, run });
   }
 
@@ -148,10 +152,12 @@ export class PushConsumer implements GroupConsumer {
    * What becomes of a message when its listener answers with this request for a retry.
    * @param attempt number of the failed delivery; 1 is the first
    * @param groupLimit `retryMaxTimes` of the group on its broker, which decides when the consumer has no `maxReconsumeTimes`; default: the
-   * value that the consumer read last, or 16
+   * value that the consumer read last. If it has read none, it assumes 16, and a retry has `isAssumed`
    */
   nextDelivery(attempt: number, request: RetryChoice, groupLimit?: number): NextDelivery {
-    return nextDelivery(this.parts.settings, attempt, failureOf(request), groupLimit ?? this.refreshGroupLimit());
+    const limit = groupLimit ?? this.refreshGroupLimit();
+    const next = nextDelivery(this.parts.settings, attempt, failureOf(request), limit);
+    return next.kind === 'retry' && limit === undefined && hasGroupLimit(this.parts.settings) ? { ...next, isAssumed: true } : next;
   }
 
   /**
@@ -161,7 +167,7 @@ export class PushConsumer implements GroupConsumer {
    */
   refreshGroupLimit(): number | undefined {
     const { settings, table, redelivery } = this.parts;
-    if (settings.maxReconsumeTimes !== undefined || settings.orderly || this.isBroadcasting) return undefined;
+    if (!hasGroupLimit(settings)) return undefined;
     return redelivery.recentGroupLimit(this.subscriptions.topics.flatMap((topic) => table.subscribeQueues(topic)));
   }
 
@@ -288,6 +294,7 @@ export class PushConsumer implements GroupConsumer {
   rebalance(): void {
     this.callers.groupChanged();
     this.lifecycle.peers.refresh();
+    if (this.parts.redelivery.expireGroupLimit()) this.refreshGroupLimit();
     this.rebalancing.kick();
   }
 

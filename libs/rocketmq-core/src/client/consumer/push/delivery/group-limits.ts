@@ -35,6 +35,13 @@ export class GroupLimits {
     return this.lastLimit;
   }
 
+  /** Treats the settings as out of date. @returns false, and does nothing, if no broker has told them yet */
+  expire(): boolean {
+    if (this.lastLimit === undefined) return false;
+    for (const [address, { settings }] of this.known) this.known.set(address, { settings, readAtMs: -Infinity });
+    return true;
+  }
+
   /** False when the group is known to have its retries switched off. */
   async hasRetries(address: string): Promise<boolean> {
     return (await this.settingsAt(address))?.retryQueueNums !== 0;

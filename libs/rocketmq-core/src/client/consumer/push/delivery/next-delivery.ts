@@ -6,7 +6,12 @@ import type { Failure } from './verdicts.js';
 
 /** What becomes of a message that its listener did not consume. */
 export type NextDelivery =
-  | { readonly kind: 'retry'; readonly afterMs: number }
+  | {
+      readonly kind: 'retry';
+      readonly afterMs: number;
+      /** The broker has not told the retry limit of the group, so it may make a dead letter instead. */
+      readonly isAssumed?: true;
+    }
   | { readonly kind: 'dead letter' }
   | { readonly kind: 'dropped' };
 
@@ -26,6 +31,10 @@ export function suspendTime(failures: number, failure: Failure, suspendMs: numbe
 }
 
 type Rules = Pick<PushConsumerSettings, 'maxReconsumeTimes' | 'levelsMs' | 'messageModel' | 'orderly' | 'suspendCurrentQueueTimeMs'>;
+
+/** Whether `retryMaxTimes` of the group decides when a message becomes a dead letter. */
+export const hasGroupLimit = ({ maxReconsumeTimes, orderly, messageModel }: Rules): boolean =>
+  maxReconsumeTimes === undefined && !orderly && messageModel !== 'BROADCASTING';
 
 /**
  * What becomes of a message whose delivery has failed, as this consumer and its broker decide it.

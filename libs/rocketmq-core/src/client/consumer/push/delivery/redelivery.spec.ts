@@ -40,7 +40,7 @@ function create({ sendBack, send, master, maxReconsumeTimes = 16, version, ignor
     },
     table: { masterAddress: () => master },
     versions: { get: () => version },
-    groupLimits: { at: () => Promise.resolve(3), recent: () => 3, hasRetries: () => Promise.resolve(hasRetries) },
+    groupLimits: { at: () => Promise.resolve(3), recent: () => 3, expire: () => true, hasRetries: () => Promise.resolve(hasRetries) },
     sender: {
       send: (payload, target) => {
         sends.push(payload);

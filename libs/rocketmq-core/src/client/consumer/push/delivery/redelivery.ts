@@ -42,7 +42,7 @@ export interface RedeliveryParts {
   readonly table: Pick<RouteTable, 'masterAddress'>;
   /** Release of each broker as an ordinal, by address. */
   readonly versions: Pick<ReadonlyMap<string, number>, 'get'>;
-  readonly groupLimits: Pick<GroupLimits, 'at' | 'recent' | 'hasRetries'>;
+  readonly groupLimits: Pick<GroupLimits, 'at' | 'recent' | 'expire' | 'hasRetries'>;
   readonly sender: Pick<Sender, 'send'>;
   /** @internal */
   readonly statuses?: Pick<SendStatusTable, 'isTimingOut'>;
@@ -157,6 +157,11 @@ export class Redelivery {
   recentGroupLimit(queues: readonly MessageQueue[]): number | undefined {
     const { table, groupLimits } = this.parts;
     return groupLimits.recent(queues.map(({ brokerName }) => table.masterAddress(brokerName)).find((address) => address !== undefined));
+  }
+
+  /** See `GroupLimits.expire`. @internal */
+  expireGroupLimit(): boolean {
+    return this.parts.groupLimits.expire();
   }
 
   /** Failures after which the message becomes a dead letter. Does not throw. */
