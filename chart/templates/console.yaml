@@ -35,7 +35,7 @@ spec:
           ports:
             - { name: http, containerPort: 8082 }
           livenessProbe:
-            httpGet: { path: /, port: http }
+            httpGet: { path: '/?liveness', port: http }
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:

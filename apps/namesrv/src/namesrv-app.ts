@@ -16,6 +16,7 @@ import {
 } from 'rocketmq-core/service';
 import { type Management, serveManagement } from 'rocketmq-server/monitoring';
 import { openLogger, readCommandLine } from 'rocketmq-server/program';
+import { isManagementUser, managementUser } from './management-user.js';
 import { NamesrvHost } from './namesrv-host.js';
 
 const STOP_TIMEOUT_MS = 5000;
@@ -30,6 +31,7 @@ export const namesrvAppSettings = {
   ),
   controllerStorePath: text(join(homedir(), 'controller'), namesrvSettings.controllerStorePath.doc),
   ...managementSettings(MANAGEMENT_PORT),
+  managementUser,
 };
 type NamesrvAppSettings = SettingsOf<typeof namesrvAppSettings>;
 
@@ -79,7 +81,8 @@ class NamesrvService implements Service {
   }
 
   private openManagement(): Promise<Management> {
-    const mayRead = managementAsks(this.settings) ? this.host.mayRead.bind(this.host) : undefined;
+    const isKnown: NamesrvHost['mayRead'] = (login) => isManagementUser(login, this.settings.managementUser) || this.host.mayRead(login);
+    const mayRead = managementAsks(this.settings) ? isKnown : undefined;
     const certificate = managementCertificate(this.settings, this.logger);
     return serveManagement(this.host, { ...this.settings, logger: this.logger, mayRead, certificate });
   }

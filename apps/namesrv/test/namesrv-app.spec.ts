@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ClientInstance, isNoPermission } from 'rocketmq-core/client';
 import { ScriptedProcess } from 'rocketmq-core/testing';
 import { runNamesrv } from '../src/namesrv-app.js';
 
@@ -34,6 +35,33 @@ describe('rocketmq-namesrv', () => {
     expect(await end).toBe(0);
     await expect(fetch(`${String(management)}/healthz`)).rejects.toThrow();
     expect(program.stderr).toBe('');
+  });
+
+  it('lets the management user read the metrics, and make no other request', async () => {
+    const program = new ScriptedProcess();
+    const security = [
+      ...['--authenticationEnabled', 'true', '--managementAddress', '0.0.0.0'],
+      ...['--initAuthenticationUser', '{"username":"admin","password":"secret-of-admin"}'],
+      ...['--managementUser', '{"username":"prometheus","password":"secret:of-prometheus"}'],
+    ];
+    const end = runNamesrv(program.door([...ports(), ...security]));
+    const { address, management } = await program.line('ready');
+    const statusFor = async (login: string) => {
+      const headers = { Authorization: `Basic ${Buffer.from(login).toString('base64')}` };
+      return (await fetch(`http://127.0.0.1:${new URL(String(management)).port}/metrics`, { headers })).status;
+    };
+    const logins = ['prometheus:secret:of-prometheus', 'admin:secret-of-admin', 'prometheus:secret', 'admin:secret:of-prometheus', ':'];
+    expect(await Promise.all(logins.map(statusFor))).toEqual([200, 200, 401, 401, 401]);
+
+    const credentials = { accessKey: 'prometheus', secretKey: 'secret:of-prometheus' };
+    const client = new ClientInstance({ namesrvAddr: String(address), credentials });
+    await client.start();
+    expect(await client.checkAccess().catch(isNoPermission)).toBe(true);
+    await client.shutdown();
+
+    program.signals.emit('SIGTERM');
+    expect(await end).toBe(0);
+    expect(program.stdout + program.stderr).not.toContain('secret:of-prometheus');
   });
 
   it('reports on its controller', async () => {

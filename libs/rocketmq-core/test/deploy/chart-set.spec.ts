@@ -49,12 +49,18 @@ beforeAll(async () => {
   const NAMESRV_ADDR = replicas.map(({ spec }) => `${spec.hostName}:${portOf(set, 'namesrv')}`).join(';');
   application = await addApplication(containers, { NAMESRV_ADDR, PASSWORD: password, CA: tlsFile('ca.crt') });
   prometheus = await addPrometheus(containers, manifests, { replicas, application, login });
-  for (const container of [...replicas, consolePod, prometheus]) container.start();
 });
 afterAll(() => containers.remove());
 
 describe('the pods of the chart', () => {
+  it('keep a console alive, but not ready, while its cluster has not started', async () => {
+    consolePod.start();
+    await probed(consolePod, 'liveness', 200, manifests.get('Deployment'));
+    await probed(consolePod, 'readiness', 403, manifests.get('Deployment'));
+  });
+
   it('pass their probes, without a warning about their settings', async () => {
+    for (const container of [...replicas, prometheus]) container.start();
     for (const pod of replicas) for (const kind of ['startup', 'liveness', 'readiness'] as const) await probed(pod, kind);
     for (const kind of ['liveness', 'readiness'] as const) await probed(consolePod, kind, 200, manifests.get('Deployment'));
     expect(replicas.flatMap(settingWarnings)).toEqual([]);

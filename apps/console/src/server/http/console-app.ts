@@ -40,8 +40,10 @@ export function consoleApp(access: Access, settings: ConsoleSettings): Hono<Cons
   app.use(secureHeaders({ contentSecurityPolicy, xFrameOptions: 'DENY', strictTransportSecurity: false }));
   app.use(async (context: RequestContext, next) => {
     assertAllowedHost(context, settings.allowedHosts);
+    // A restart would not bring a missing cluster back. This is a query rather than a path, so that a probe also passes at older releases.
+    if (context.req.path === '/' && context.req.query('liveness') !== undefined) return context.text('ok\n');
     await access.assertServing();
-    await next();
+    return next();
   });
   app.route('/api', apiApp(access, settings));
   app.get('*', async (context) => {
