@@ -1,4 +1,4 @@
-import { parseProperties, printProperties, PropertyName, propertyOf, SCHEDULE_TOPIC } from '../../protocol/index.js';
+import { PropertyName, propertyOf, removeProperty, SCHEDULE_TOPIC, withProperties } from '../../protocol/index.js';
 import type { MessageDraft } from '../../store/index.js';
 import type { Redirect } from '../sending/message-writer.js';
 import { inTimer } from './timer-redirect.js';
@@ -30,16 +30,15 @@ export function levelRedirect(levelMax: number, timerTickOf?: (level: number) =>
 
 // Apache would delay a message again that leaves its timer with a level.
 function withoutDelays(draft: MessageDraft): MessageDraft {
-  const properties = parseProperties(draft.properties);
-  for (const name of [...timerProperties, PropertyName.DELAY, PropertyName.TIMER_DEL_UNIQKEY]) properties.delete(name);
-  return { ...draft, properties: printProperties(properties) };
+  const names = [...timerProperties, PropertyName.DELAY, PropertyName.TIMER_DEL_UNIQKEY];
+  return { ...draft, properties: names.reduce(removeProperty, draft.properties) };
 }
 
 function inLevel(draft: MessageDraft, level: number): MessageDraft {
-  const properties = parseProperties(draft.properties);
-  for (const name of timerProperties) properties.delete(name);
-  properties.set(PropertyName.DELAY, String(level));
-  properties.set(PropertyName.REAL_TOPIC, draft.topic);
-  properties.set(PropertyName.REAL_QID, String(draft.queueId));
-  return { ...draft, topic: SCHEDULE_TOPIC, queueId: queueOfLevel(level), properties: printProperties(properties) };
+  const properties = withProperties(timerProperties.reduce(removeProperty, draft.properties), [
+    [PropertyName.DELAY, String(level)],
+    [PropertyName.REAL_TOPIC, draft.topic],
+    [PropertyName.REAL_QID, String(draft.queueId)],
+  ]);
+  return { ...draft, topic: SCHEDULE_TOPIC, queueId: queueOfLevel(level), properties };
 }

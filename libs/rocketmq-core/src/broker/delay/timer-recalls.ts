@@ -13,8 +13,8 @@ export const targetOf = (recall: MessageExt): string => inTopicOf(recall, recall
 
 /** @param recalled the targets of recalls. Releases before 5.4 write topic and key, later ones only the key. Both forms count */
 export function isRecalled(message: MessageExt, recalled: ReadonlySet<string>): boolean {
-  const key = message.properties.get(PropertyName.UNIQ_KEY);
-  if (key === undefined || recalled.size === 0) return false;
+  const key = recalled.size === 0 ? undefined : message.properties.get(PropertyName.UNIQ_KEY);
+  if (key === undefined) return false;
   return [key, `${message.properties.get(PropertyName.REAL_TOPIC)}+${key}`].some((form) => recalled.has(inTopicOf(message, form)));
 }
 

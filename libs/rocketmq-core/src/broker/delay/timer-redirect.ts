@@ -1,4 +1,4 @@
-import { parseProperties, printProperties, PropertyName, propertyOf, TIMER_TOPIC } from '../../protocol/index.js';
+import { PropertyName, propertyOf, TIMER_TOPIC, withProperties } from '../../protocol/index.js';
 import type { Random } from '../../runtime/index.js';
 import type { AppendRefusal, MessageDraft } from '../../store/index.js';
 import type { Redirect } from '../sending/message-writer.js';
@@ -47,11 +47,12 @@ export function timerRedirect(settings: TimerSettings, now: () => number, isCong
 }
 
 export function inTimer(draft: MessageDraft, outMs: number): MessageDraft {
-  const properties = parseProperties(draft.properties);
-  properties.set(PropertyName.TIMER_OUT_MS, String(outMs));
-  properties.set(PropertyName.REAL_TOPIC, draft.topic);
-  properties.set(PropertyName.REAL_QID, String(draft.queueId));
-  return { ...draft, topic: TIMER_TOPIC, queueId: 0, properties: printProperties(properties) };
+  const properties = withProperties(draft.properties, [
+    [PropertyName.TIMER_OUT_MS, String(outMs)],
+    [PropertyName.REAL_TOPIC, draft.topic],
+    [PropertyName.REAL_QID, String(draft.queueId)],
+  ]);
+  return { ...draft, topic: TIMER_TOPIC, queueId: 0, properties };
 }
 
 const disabled: AppendRefusal = { kind: 'timer-refused', reason: 'accurate timer message is not enabled, timerWheelEnable is false' };

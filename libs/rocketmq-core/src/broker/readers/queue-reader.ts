@@ -1,5 +1,5 @@
 import { isProtocolViolation } from '../../base/index.js';
-import { decodeRecord, type MessageExt } from '../../protocol/index.js';
+import { decodeRecordToCopy, type MessageExt } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 
@@ -51,7 +51,7 @@ export class QueueReader {
 
   private decodeAt(buffer: Buffer, at: number): MessageExt | undefined {
     try {
-      return decodeRecord(buffer, at);
+      return decodeRecordToCopy(buffer, at);
     } catch (error) {
       if (!isProtocolViolation(error)) throw error;
       this.logger.log('error', 'a damaged record was skipped', { reason: error.message });

@@ -393,7 +393,9 @@ describe('the check of half messages', () => {
     await rounds(2);
     const halves = await fixture.messages(TRANS_HALF_TOPIC);
     expect(halves).toHaveLength(22);
-    expect(halves[21]?.properties).toEqual(new Map(halves[0]?.properties).set('TRAN_FIRST_STORE_TIME', String(first.storeTimestamp)));
+    expect(new Map(halves[21]?.properties)).toEqual(
+      new Map(halves[0]?.properties).set('TRAN_FIRST_STORE_TIME', String(first.storeTimestamp)),
+    );
     expect(readUpTo(halfQueue)).toBe(21);
     fixture = await fixture.restarted();
     fixture.connect('Q');
