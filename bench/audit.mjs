@@ -110,10 +110,10 @@ try {
   const [first] = rows;
   const cells = rows.map(({ count, cpuMs, memoryMib, liveMib, pauseMs }) => [
     count.toLocaleString('en'),
-    `${(cpuMs / 1000).toFixed(1)} (${(cpuMs / first.cpuMs).toFixed(1)}×)`,
+    (cpuMs / 1000).toFixed(1),
     (cpuMs / count / (peer.cpuMs / first.count)).toFixed(2),
-    `${memoryMib.toFixed(0)} (${(memoryMib / first.memoryMib).toFixed(2)}×)`,
-    `${liveMib.toFixed(0)} (${(liveMib / first.liveMib).toFixed(2)}×)`,
+    memoryMib.toFixed(0),
+    liveMib.toFixed(0),
     pauseMs.toFixed(0),
   ]);
   const report = [

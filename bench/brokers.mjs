@@ -9,7 +9,7 @@ import { ClientInstance } from 'rocketmq-core/client';
 import { choosePorts, requireBuilds, startServer, usual, writeConf } from './kit/contestants.mjs';
 import { preparedSends } from './kit/light-load.mjs';
 import { cpuSeconds, printed, residentMib, withChildren } from './kit/processes.mjs';
-import { fixed, hardware, median, ranged, table, whole } from './kit/report.mjs';
+import { fixed, hardware, ranged, table, whole } from './kit/report.mjs';
 import { save } from './results.mjs';
 
 const LOAD = { topic: 'bench', size: 256, window: 256 };
@@ -57,7 +57,7 @@ for (let at = -WARM_UP_ROUNDS; at < options.rounds; at++) {
 
 function row(title, key, show) {
   const [one, two] = contestants.map(({ rounds }) => rounds.map((result) => result[key]));
-  return [title, ranged(one, show), ranged(two, show), median(one.map((value, at) => two[at] / value)).toFixed(2)];
+  return [title, ranged(one, show), ranged(two, show), ranged(one.map((value, at) => two[at] / value))];
 }
 
 const rows = [
@@ -68,10 +68,10 @@ const rows = [
 ];
 const report = `# Two brokers from one command
 
-\`node bench/brokers.mjs\` on ${hardware()}. Each broker has ${LOAD.window} open sends of ${LOAD.size} bytes with a key, a tag and a property, with ASYNC_FLUSH.
+${hardware()}. Each broker has ${LOAD.window} open sends of ${LOAD.size} bytes with a key, a tag and a property, with ASYNC_FLUSH.
 ${options.rounds} rounds of ${whole(options.messages)} in turn. The CPU time and memory of the two brokers include their parent process.
 
-${table(['Median (range)', 'one broker', '`brokerProcesses=2`', 'ratio'], rows).join('\n')}
+${table(['', 'one broker', '`brokerProcesses=2`', 'ratio'], rows).join('\n')}
 `;
 console.log(report);
 if (options.save) save('Two brokers from one command', report);

@@ -179,6 +179,6 @@ async function measure(name, fault) {
 const rows = [];
 for (const name of flags.only.split(',')) for (const fault of flags.faults.split(',')) rows.push(...(await measure(name, fault)));
 const heads = ['Servers', 'Fault', 'Client', 'Runs', 'Median, s', 'p99, s', 'Goal'];
-const report = ['# Time without a master', hardware(), table(heads, rows).join('\n'), ...notes].join('\n\n');
+const report = ['# Time without a master', `${hardware()}.`, table(heads, rows).join('\n'), ...notes].join('\n\n');
 console.log(report);
 if (flags.save) save('Time without a master', report);

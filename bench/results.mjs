@@ -1,12 +1,13 @@
 // Keeps the newest report of each measurement in results.md, and makes the summary and the chart from them.
 // Usage: node bench/results.mjs      makes summary and chart again, for example after a merge
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { formatted } from '../tools/checks/formatted.mjs';
 import { chartOf } from './results/chart.mjs';
 import { summaryOf, summaryTable } from './results/summary.mjs';
 import { withoutWorkingNotes } from './results/tables.mjs';
 
+const root = join(import.meta.dirname, '..');
 const SUMMARY = /(?<=<!-- summary -->)[^]*(?=<!-- end of summary -->)/;
 
 /** The sections by the names that `--save` takes. Any other name is its own heading. */
@@ -25,6 +26,9 @@ const headings = new Map([
   ['replication', 'Replication'],
   ['growth', 'Growth'],
   ['audit', 'Audit'],
+  ['mongodb', 'MongoDB'],
+  ['relay', 'The outbox relay beside faults'],
+  ['database-failover', 'Database failover'],
 ]);
 
 function rewrite(folder, newSections) {
@@ -40,11 +44,23 @@ function rewrite(folder, newSections) {
   if (SUMMARY.test(intro)) writeFileSync(join(folder, 'results.svg'), chartOf(summary));
 }
 
-/** `report` is Markdown that begins with a heading of the first level. */
+/** The options that say where the figures go, or that name a folder of this machine. */
+const LOCAL_OPTIONS = /^--(save|other|against|data|folder)(=|$)/;
+
+/** The command that repeats a measurement, from the arguments of its process. */
+export function commandOf({ execArgv, argv: [, script, ...args] }) {
+  const isLocalValue = (arg, at) => !arg.startsWith('--') && LOCAL_OPTIONS.test(args[at - 1] ?? '');
+  const kept = args.filter((arg, at) => !LOCAL_OPTIONS.test(arg) && !isLocalValue(arg, at));
+  const words = ['node', ...execArgv, relative(root, script), ...kept];
+  return words.map((word) => (word.includes(' ') ? `'${word}'` : word)).join(' ');
+}
+
+/** `report` is Markdown with a heading of the first level. Its text begins with the hardware, which follows the version and the command. */
 export function save(name, report, folder = import.meta.dirname) {
-  const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../package.json'), 'utf8'));
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const body = withoutWorkingNotes(report.slice(report.indexOf('\n'))).replaceAll(/^## /gm, '### ');
-  rewrite(folder, [[headings.get(name) ?? name, `Version ${version}, ${new Date().toISOString().slice(0, 10)}. ${body.trim()}`]]);
+  const origin = `Version ${version}, ${new Date().toISOString().slice(0, 10)}, \`${commandOf(process)}\`.`;
+  rewrite(folder, [[headings.get(name) ?? name, `${origin} ${body.trim()}`]]);
 }
 
 if (process.argv[1] === import.meta.filename) rewrite(import.meta.dirname, []);

@@ -136,6 +136,7 @@ async function measure(kind) {
 const rows = [];
 for (const kind of flags.only.split(',')) rows.push(...(await measure(kind)));
 const heads = ['Signal', 'Replica', 'Restarts', 'Sends', 'Failed', 'Median pause, ms', 'Longest pause, ms', 'Goal'];
-const report = ['# Rolling restart', hardware(), table(heads, rows).join('\n')].join('\n\n');
+const intro = `${hardware()}. A set of three is restarted ${flags.rounds} times under the load of ${flags.senders} senders.`;
+const report = ['# Rolling restart', intro, table(heads, rows).join('\n')].join('\n\n');
 console.log(report);
 if (flags.save) save('Rolling restart', report);

@@ -12,6 +12,7 @@ import { buildLastRelease } from './kit/last-release.mjs';
 import { startLoad, startOurLoad } from './kit/load.mjs';
 import { announce, inRotation, methodFlags, methodOf, serverOptions, V8_FLAGS, warmUpAll } from './kit/method.mjs';
 import { cpuSeconds, cpuSecondsWithoutCompilers, residentMib, watchMemory } from './kit/processes.mjs';
+import { machine } from './kit/report.mjs';
 import { save } from './results.mjs';
 import { report } from './kit/run-report.mjs';
 import { workloadReport, workloads, workloadSettings } from './workloads.mjs';
@@ -163,7 +164,7 @@ async function runWorkloads() {
   await withServers('ASYNC_FLUSH', async (servers) => {
     for (const name of chosenWorkloads) await compareWorkload(name, underJava(servers));
   });
-  return workloadReport(results, method);
+  return workloadReport(results, method, machine());
 }
 
 async function runServersAndClients() {

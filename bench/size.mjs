@@ -1,5 +1,5 @@
 // Measures the start, the memory and the pauses of a broker with many topics and groups in ordinary use: see docs/operations/sizing.md.
-// Usage: node bench/size.mjs [--topics 10000] [--rounds 3] [--against <built clone>] [--folder <keeps the store for the next run>]
+// Usage: node bench/size.mjs [--topics 10000] [--rounds 3] [--against <built clone>] [--folder <keeps the store for the next run>] [--save]
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -13,10 +13,17 @@ import { inParallel } from './growth/clients.mjs';
 import { Wire } from './growth/wire.mjs';
 import { cpuSeconds, launch, printed, residentMib } from './kit/processes.mjs';
 import { hardware, inRounds, table, whole } from './kit/report.mjs';
+import { save } from './results.mjs';
 
 const text = { type: 'string' };
 const { values: flags } = parseArgs({
-  options: { topics: { ...text, default: '10000' }, rounds: { ...text, default: '3' }, against: text, folder: text },
+  options: {
+    topics: { ...text, default: '10000' },
+    rounds: { ...text, default: '3' },
+    against: text,
+    folder: text,
+    save: { type: 'boolean' },
+  },
 });
 const topics = Number(flags.topics);
 const QUEUES = 4;
@@ -198,7 +205,7 @@ const rows = [
   ['… size, KiB', ({ scrapes }) => whole(scrapes.byteLength / 1024)],
   ...['the start', ...Object.keys(steps)].map((name) => [
     `Longest pause: ${name}`,
-    (result) => `${whole(result[name].ms)} (${whole(result[name].withoutGcMs)})`,
+    (result) => `${whole(result[name].ms)}, or ${whole(result[name].withoutGcMs)}`,
   ]),
 ];
 
@@ -212,9 +219,14 @@ try {
   const results = [];
   for (const [, clone] of builds) results.push(await inRounds(flags.rounds, () => round(clone)));
   const cells = rows.map(([title, of]) => [title, ...results.map(of)]);
-  console.log(`${hardware()}. ${whole(topics)} topics of ${QUEUES} lagging queues, and as many groups; medians of ${flags.rounds} rounds.`);
-  console.log("Pauses are in ms of CPU time of the broker's thread. The figures in parentheses exclude garbage collection.\n");
-  console.log(table(['', ...builds.map(([title]) => title)], cells).join('\n'));
+  const report = [
+    '# Many topics and groups',
+    `${hardware()}. ${whole(topics)} topics of ${QUEUES} lagging queues, and as many groups; medians of ${flags.rounds} rounds. ` +
+      "Pauses are in ms of CPU time of the broker's thread, with and without garbage collection.",
+    table(['', ...builds.map(([title]) => title)], cells).join('\n'),
+  ].join('\n\n');
+  console.log(report);
+  if (flags.save) save('Many topics and groups', report);
 } finally {
   await namesrv.kill();
   if (flags.folder === undefined) rmSync(folder, { recursive: true, force: true });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { titles } from './kit/contestants.mjs';
 import { medianOf, NO_SLOWER, perItem, rate, serverTable } from './kit/figures.mjs';
 import { methodText } from './kit/method.mjs';
-import { machine } from './kit/report.mjs';
+import { NOT_SAVED } from './results/tables.mjs';
 
 /** With these levels, a broker reaches within seconds the state of an outage that has lasted for hours. */
 export const workloadSettings = { messageDelayLevel: ['1s', ...Array(17).fill('10s')].join(' ') };
@@ -11,10 +11,10 @@ export const workloadSettings = { messageDelayLevel: ['1s', ...Array(17).fill('1
 /**
  * A workload with a `size` only sends. The others are in java/Workloads.java under the same name. `count` is the work of one turn. `least` is
  * the goal for the ratio of the rate to Apache's. A workload with `mostCpu` has a fixed rate, and that is the goal for its CPU time. The large bodies come
- * last, because the disk is still writing them afterwards.
+ * last, because the disk is still writing them afterwards. A workload that `isInChart` is only printed, because `npm run bench` saves its figures.
  */
 export const workloads = {
-  sends: { title: 'Sends of 1 KiB', count: 20_000, size: 1024, senders: 64, least: 1 },
+  sends: { title: 'Sends of 1 KiB', count: 20_000, size: 1024, senders: 64, least: 1, isInChart: true },
   transactions: { title: 'Transactions', count: 10_000, least: 1 },
   'fan-out': { title: 'Messages to each of 50 groups', count: 2000, least: 1 },
   query: { title: 'Queries by key', count: 4000, least: 0.45 },
@@ -26,26 +26,27 @@ export const workloads = {
   '1m': { title: 'Sends of 1 MiB', count: 120, size: 1_048_576, senders: 4, least: 0.75 },
 };
 
-function rowsOf({ title, least, mostCpu }, turns) {
+function rowsOf({ title, least, mostCpu, isInChart }, turns) {
   const failed = Object.entries(turns).find(([, ofOne]) => ofOne.some(({ errors }) => errors > 0));
   assert(failed === undefined, `${title}: ${failed?.[0]} has refused messages`);
   const cpu = perItem('serverUs');
   if (mostCpu !== undefined) return [[`${title}, server CPU µs for each`, turns, cpu, { apache: { most: mostCpu }, other: { most: 1 } }]];
+  const mark = isInChart ? NOT_SAVED : '';
   return [
-    [`${title}, per second`, turns, rate, { apache: { least }, other: NO_SLOWER }],
-    ['… server CPU µs for each', turns, cpu, { other: { most: 1 } }],
+    [`${title}, per second${mark}`, turns, rate, { apache: { least }, other: NO_SLOWER }],
+    [`… server CPU µs for each${mark}`, turns, cpu, { other: { most: 1 } }],
   ];
 }
 
 /** @param results for each workload that has run, the turns by the name of the contestant */
-export function workloadReport(results, method) {
+export function workloadReport(results, method, hardware) {
   const rows = Object.entries(workloads).flatMap(([name, workload]) => (name in results ? rowsOf(workload, results[name]) : []));
   return `# Workloads
 
-\`npm run bench:workloads\` on ${machine()}.
+${hardware}.
 
 ${methodText(method, 'for the timers')}
 
-${serverTable(titles, [...rows, ['Resident MiB idle', results.starts, medianOf('all')]])}
+${serverTable(titles, [...rows, [`Resident MiB idle${NOT_SAVED}`, results.starts, medianOf('all')]])}
 `;
 }

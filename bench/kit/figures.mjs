@@ -1,12 +1,8 @@
 // A figure is a function that reduces a contestant's turns to a number. It is printed with its 95% confidence interval.
-import { createHash } from 'node:crypto';
-import { fixed, median, table, whole } from './report.mjs';
-
-const RESAMPLES = 1000;
+import { fixed, median, percentile, table, whole, withInterval } from './report.mjs';
 
 const valuesOf = (turns, field) => turns.map((turn) => turn[field]);
 const total = (turns, field) => valuesOf(turns, field).reduce((sum, value) => sum + value, 0);
-const percentile = (values, share) => Float64Array.from(values).sort()[Math.floor(values.length * share)] ?? NaN;
 
 export const rate = (turns) => total(turns, 'count') / total(turns, 'seconds');
 export const perItem = (field) => (turns) => total(turns, field) / total(turns, 'count');
@@ -22,20 +18,7 @@ export const NO_SLOWER = { least: 1 };
 
 const shown = (value) => (value < 100 ? fixed : whole)(value);
 
-/** Draws as many turns as there are, with replacement. The same seed draws the same rounds for every contestant. */
-function resampled(turns, seed) {
-  const random = createHash('shake128', { outputLength: 4 * turns.length })
-    .update(`${seed}`)
-    .digest();
-  return turns.map((_, at) => turns[random.readUInt32BE(4 * at) % turns.length]);
-}
-
-/** Prints a statistic of the turns of one or two contestants, with the interval of a percentile bootstrap. */
-function cell(statistic, contestants, goal) {
-  const value = statistic(...contestants);
-  const samples = Array.from({ length: RESAMPLES }, (_, seed) => statistic(...contestants.map((turns) => resampled(turns, seed))));
-  return `${shown(value)} (${shown(percentile(samples, 0.025))}–${shown(percentile(samples, 0.975))})${verdict(value, goal)}`;
-}
+const cell = (statistic, contestants, goal) => `${withInterval(statistic, contestants, shown)}${verdict(statistic(...contestants), goal)}`;
 
 function verdict(value, { least, most } = {}) {
   if (least !== undefined) return ` ${value >= least ? '✓' : '✗'} (goal ≥ ${least})`;

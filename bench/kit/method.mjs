@@ -26,7 +26,7 @@ export function methodOf(flags, defaults) {
 
 export const methodText = ({ rounds, fewRounds, warmUpTurns }, whereFew = 'under loads that the chart does not show') =>
   `After a warm-up of at least ${warmUpTurns} ${warmUpTurns === 1 ? 'turn' : 'turns'}, each contestant had ${rounds} turns, or ${fewRounds} ${whereFew}. ` +
-  `Parentheses contain 95% confidence intervals. All contestants on Node ran with \`${V8_FLAGS.join(' ')}\`.`;
+  `All contestants on Node ran with \`${V8_FLAGS.join(' ')}\`.`;
 
 export const announce = (news) => console.error(`${Math.round(process.uptime())} s: ${news}`);
 

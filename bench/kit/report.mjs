@@ -1,6 +1,11 @@
 // What all reports share.
 import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { cpus, release, totalmem } from 'node:os';
+
+const RESAMPLES = 1000;
+
+export const percentile = (values, share) => Float64Array.from(values).sort()[Math.floor(values.length * share)] ?? NaN;
 
 export const median = (values) => {
   const sorted = [...values].sort((a, b) => a - b);
@@ -25,8 +30,25 @@ export async function inRounds(rounds, measure) {
 export const whole = (value) => Math.round(value).toLocaleString('en-US');
 export const fixed = (value) => value.toFixed(value < 10 ? 2 : 1);
 
-/** The median, and the range that shows how noisy the run was. */
-export const ranged = (values, show = fixed) => `${show(median(values))} (${show(Math.min(...values))}–${show(Math.max(...values))})`;
+/** Draws as many turns as there are, with replacement. The same seed draws the same rounds for every contestant. */
+function resampled(turns, seed) {
+  const random = createHash('shake128', { outputLength: 4 * turns.length })
+    .update(`${seed}`)
+    .digest();
+  return turns.map((_, at) => turns[random.readUInt32BE(4 * at) % turns.length]);
+}
+
+/**
+ * Prints a statistic of the turns of one or two contestants, with the 95% confidence interval of a percentile bootstrap.
+ * The results use parentheses after a figure for nothing else.
+ */
+export function withInterval(statistic, contestants, show) {
+  const samples = Array.from({ length: RESAMPLES }, (_, seed) => statistic(...contestants.map((turns) => resampled(turns, seed))));
+  return `${show(statistic(...contestants))} (${show(percentile(samples, 0.025))}–${show(percentile(samples, 0.975))})`;
+}
+
+/** Prints the median of the rounds, with its confidence interval. A single round has no interval. */
+export const ranged = (values, show = fixed) => (values.length === 1 ? show(values[0]) : withInterval(median, [values], show));
 
 export function hardware() {
   return `${cpus().length} × ${cpus()[0]?.model ?? '?'}, ${Math.round(totalmem() / 2 ** 30)} GiB, ${process.platform} ${release()}, Node ${process.version}`;

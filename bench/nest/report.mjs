@@ -1,6 +1,7 @@
 // Prints the contestants as a table, and the ratios between them.
 import { figureCell, highest, medianOf, NO_SLOWER, perItem, rate, ratioCell, sumCell, sumOf } from '../kit/figures.mjs';
 import { machine, table } from '../kit/report.mjs';
+import { NOT_SAVED } from '../results/tables.mjs';
 
 const ROLES = ['producer', 'consumer', 'server'];
 const CONSUMER_MIB_GOAL = { most: 135 };
@@ -48,11 +49,9 @@ export function report(contestants, method) {
     one.title,
     ...columns.map(({ load, figure, terms }) => (terms === undefined ? figureCell(figure, one[load]) : sumCell(terms, one[load]))),
   ]);
-  const tables = [table(['', ...columns.map(({ title }) => title)], rows), table(['', 'ratio'], ratios(contestants))];
-  const ending = contestants
+  const goals = contestants
     .filter(({ name }) => name === 'rocketmq')
-    .map(
-      ({ full }) => `The highest resident size of our consumer in MiB was ${figureCell(consumerMemory.figure, full, CONSUMER_MIB_GOAL)}.`,
-    );
-  return ['# Nest applications', machine(), method, ...tables.map((lines) => lines.join('\n')), ...ending].join('\n\n');
+    .map(({ full }) => [`memory of our consumer in MiB${NOT_SAVED}`, figureCell(consumerMemory.figure, full, CONSUMER_MIB_GOAL)]);
+  const tables = [table(['', ...columns.map(({ title }) => title)], rows), table(['', 'ratio'], [...ratios(contestants), ...goals])];
+  return ['# Nest applications', `${machine()}.`, method, ...tables.map((lines) => lines.join('\n'))].join('\n\n');
 }

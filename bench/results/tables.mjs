@@ -11,9 +11,12 @@ const rowsOf = (table) => table.split('\n').map(cellsOf);
 
 export const numberOf = (figure) => Number(figure.replaceAll(',', ''));
 
-const isWorkingNote = (title) => /^goal$|other build/i.test(title);
+/** Ends the title of a row whose figure belongs to another section or table, so that the results have each figure once. */
+export const NOT_SAVED = ' (not saved)';
 
-/** Removes the goals with their marks, and the rows and columns of "the other build". */
+const isWorkingNote = (title) => /^goal$|other build/i.test(title) || title.endsWith(NOT_SAVED);
+
+/** Removes the goals with their marks, the rows and columns of "the other build", and the rows that are `NOT_SAVED`. */
 export function withoutWorkingNotes(report) {
   const unmarked = report.replaceAll(/ [✓✗]| \(goal [^)]*\)/g, '');
   return unmarked.replaceAll(TABLE, (table) => {

@@ -1,8 +1,10 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { rate, serverTable } from '../../bench/kit/figures.mjs';
-import { save } from '../../bench/results.mjs';
+import { ranged } from '../../bench/kit/report.mjs';
+import { commandOf, save } from '../../bench/results.mjs';
+import { workloadReport } from '../../bench/workloads.mjs';
 
 describe('saving a benchmark', () => {
   let folder;
@@ -19,6 +21,34 @@ describe('saving a benchmark', () => {
     expect(read('results.md').split('\n## New\n')).toEqual([read('results.md', 'bench'), expect.stringContaining('Method.')]);
     expect(read('results.svg')).toBe(read('results.svg', 'bench'));
     expect(read('results.svg').match(/is better/g)).toHaveLength(12);
+  });
+
+  it('begins each committed section and a new one with the version, the date and the command', () => {
+    save('New', '# Title\n\nHardware.', folder);
+    const sections = read('results.md').split(/^## /m).slice(1);
+    for (const section of sections) expect(section).toMatch(/^.+\n\nVersion [\d.]+, [\d-]{10}, `(node|npm) /);
+  });
+
+  it('records the options of a command, except those that name a folder or a section', () => {
+    const args = ['--save', '--other', '/some/clone', '--only', 'ours', '--data=/some/disk', '--node-args=--a --b', '--save', 'servers'];
+    expect(commandOf({ execArgv: ['--expose-gc'], argv: ['node', resolve('bench/run.mjs'), ...args] })).toBe(
+      "node --expose-gc bench/run.mjs --only ours '--node-args=--a --b'",
+    );
+  });
+
+  it('prints a median with its confidence interval, and not with the range of the rounds', () => {
+    expect(ranged([1, ...Array(20).fill(2), 9])).toBe('2.00 (2.00–2.00)');
+    expect(ranged([1, 2, 9])).toBe('2.00 (1.00–9.00)');
+    expect(ranged([2])).toBe('2.00');
+  });
+
+  it('prints the sends and the idle memory among the workloads, but saves them only with the servers', () => {
+    const turns = { ours: [{ count: 1000, seconds: 1, serverUs: 5000, all: 100 }] };
+    const report = workloadReport({ sends: turns, query: turns, starts: turns }, { rounds: 2, fewRounds: 2, warmUpTurns: 1 }, 'Hardware');
+    expect(report).toMatch(/Sends of 1 KiB[^]*Resident MiB idle/);
+    save('workloads', report, folder);
+    const [saved] = /^## Workloads[^#]*/m.exec(read('results.md'));
+    expect(saved.match(/(?<=^\| )[^|-][^|]*(?= \|)/gm)).toEqual(['Queries by key, per second', '… server CPU µs for each']);
   });
 
   it('compares single listeners with graphile-worker, and batches with the faster setup of pg-boss', () => {
