@@ -22,7 +22,7 @@ const artifacts = [
   ...apache.oldClients.map((version) => `client-${version}`),
   `spring-boot-starter-${apache.spring}`,
 ];
-/** The recorded benchmarks were measured against 5.5.0, whose artifacts are fetched only when they are named. */
+/** The artifacts of 5.5.0, from which the golden files were made, are fetched only when they are named. */
 const known = [...artifacts, ...['namesrv', 'broker', 'client', 'tools', 'proxy'].map((kind) => `${kind}-5.5.0`)];
 
 function fail(message) {

@@ -192,7 +192,7 @@ describe('rocketmq-broker', () => {
     await producer.start();
 
     files.fault = ({ kind, path }) => (kind === 'sync' && path.includes('commitlog') ? 'EIO' : undefined);
-    await expect(producer.send({ topic: 'T', body: Buffer.from('hello') })).rejects.toThrow();
+    await expect(producer.send({ topic: 'T', body: Buffer.from('hello') })).rejects.toThrow(/the store has failed: .*EIO/);
     expect(await end).toBe(74);
     expect(process.stderr).toMatch(/^rocketmq-broker: .*EIO.*\n$/);
     await client.shutdown(0);

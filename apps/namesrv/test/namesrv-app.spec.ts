@@ -33,7 +33,7 @@ describe('rocketmq-namesrv', () => {
 
     program.signals.emit('SIGTERM');
     expect(await end).toBe(0);
-    await expect(fetch(`${String(management)}/healthz`)).rejects.toThrow();
+    await expect(fetch(`${String(management)}/healthz`)).rejects.toThrow('fetch failed');
     expect(program.stderr).toBe('');
   });
 

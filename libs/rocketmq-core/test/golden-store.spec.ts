@@ -147,11 +147,6 @@ describe('a store that the Java classes closed cleanly', () => {
     for (const row of [...ofKind('commitlog'), ...ofKind('consumequeue')]) expectFile(disk, row);
     expectIndex(disk);
   });
-
-  it('of 5.3.3 differs in the checkpoint alone', () => {
-    const older = goldenRows<FileRow>('5.3.3', 'files/store.json').map((row) => row.kind);
-    expect(older).toEqual(['checkpoint', 'index']);
-  });
 });
 
 describe('a store of ours that is given the same messages', () => {

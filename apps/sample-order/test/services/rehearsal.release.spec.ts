@@ -16,7 +16,7 @@ import { empty } from '../test-database.js';
 
 const IDEMPOTENT = 'nest-rocketmq:idempotent';
 const TIMEOUT_MS = 900_000;
-/** Trying every fault takes many minutes. */
+/** Trying every fault takes many minutes. `npm run test:long` does not find this file, so run it with `TEST_SIZE=long TEST_BREADTH=release`. */
 const isLong = process.env.TEST_SIZE === 'long';
 
 let postgres: Postgres;

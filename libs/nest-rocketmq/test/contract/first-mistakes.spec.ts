@@ -131,7 +131,7 @@ describe('the setup of the modules', () => {
 
   it('names the classes of the package that are listed as providers', async () => {
     await start({ providers: [RocketMQTemplate, RocketMQDeadLetters, RocketMQListenerRegistry] });
-    await expect(start({ providers: [RocketMQOutbox] })).rejects.toThrow();
+    await expect(start({ providers: [RocketMQOutbox] })).rejects.toThrow("reading 'unwrap'");
     expect(linesWith('remove it from your providers')).toHaveLength(4);
   });
 

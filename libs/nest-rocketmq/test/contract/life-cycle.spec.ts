@@ -353,10 +353,10 @@ describe('the life of an application', () => {
     const app = await NestFactory.createApplicationContext(App, quiet);
     for (const name of ['OWN', 'SHARED']) await lastValueFrom(app.get<ClientProxy>(name).emit('clients', name));
     expect((await testing.published('clients')).map(({ payload }) => payload).sort()).toEqual(['OWN', 'SHARED']);
-    await expect(lastValueFrom(app.get<ClientProxy>('LOST').emit('clients', 1))).rejects.toThrow();
+    await expect(lastValueFrom(app.get<ClientProxy>('LOST').emit('clients', 1))).rejects.toThrow('no name server is responding');
     const own = app.get<RocketMQClient>('OWN');
     await app.close();
-    expect(() => own.unwrap()).toThrow();
+    expect(() => own.unwrap()).toThrow('Not initialized');
   });
 
   it('fails the start where no cluster answers, and tells the transport', async () => {

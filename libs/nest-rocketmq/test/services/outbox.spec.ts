@@ -274,7 +274,7 @@ describe('the outbox on PostgreSQL', () => {
     it('loses the lease with the session that has the lock', async () => {
       const mine = await lease();
       await pool.query(`SELECT pg_terminate_backend(pid, 10000) FROM pg_locks WHERE locktype = 'advisory'`);
-      await expect(mine.due(1)).rejects.toThrow();
+      await expect(mine.due(1)).rejects.toThrow(/connection error|terminating connection|Connection terminated/);
       await eventually('the lease is lost', () => Promise.resolve(mine.lost), Boolean);
       await (await lease()).release();
     });

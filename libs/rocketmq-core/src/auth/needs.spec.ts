@@ -57,6 +57,6 @@ describe('the needs of a request', () => {
 
   it('cannot be left out by leaving out the name', () => {
     expect(() => needs(RequestCode.SEND_MESSAGE_V2, {})).toThrow('missing header field topic');
-    expect(() => needs(RequestCode.LOCK_BATCH_MQ, {}, Buffer.from('{'))).toThrow();
+    expect(() => needs(RequestCode.LOCK_BATCH_MQ, {}, Buffer.from('{'))).toThrow('JSON at character 1');
   });
 });

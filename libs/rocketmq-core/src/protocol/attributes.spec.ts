@@ -12,8 +12,12 @@ describe('alterations', () => {
     expect(parseAlterations('').size).toBe(0);
   });
 
-  it.each(['message.type=FIFO', '+message.type', '+a=b=c', '+a=', '+a=1,+a=2'])('%s is refused', (text) => {
-    expect(() => parseAlterations(text)).toThrow();
+  it.each(['message.type=FIFO', '+message.type', '+a=b=c', '+a='])('%s is refused', (text) => {
+    expect(() => parseAlterations(text)).toThrow('expected +key=value or -key');
+  });
+
+  it('refuses two changes of one attribute', () => {
+    expect(() => parseAlterations('+a=1,+a=2')).toThrow('+a is specified twice');
   });
 
   it('set any known attribute at creation and only changeable ones later', () => {

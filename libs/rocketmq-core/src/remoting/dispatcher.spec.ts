@@ -81,7 +81,7 @@ describe('the memory of an answer that is not sent', () => {
     await clock.settle();
     server.close('the test ends it');
     late.resolve(reply);
-    await expect(call).rejects.toThrow();
+    await expect(call).rejects.toThrow('closed by the peer');
     await clock.settle();
     expect(released).toBe(1);
   });

@@ -192,7 +192,7 @@ describe('doubling ordered queues', () => {
   async function firstWaitOf(caller: ClientInstance): Promise<unknown> {
     const abort = new AbortController();
     const options = { ...settled, signal: abort.signal, onWait: (what: string) => abort.abort(what) };
-    await expect(caller.admin().procedures.doubleQueues('Ordered', options)).rejects.toThrow();
+    await expect(caller.admin().procedures.doubleQueues('Ordered', options)).rejects.toThrow('still waiting for');
     return abort.signal.reason;
   }
 

@@ -106,7 +106,7 @@ describe('a silent broker', () => {
     await scheduler.advance(500);
     other.pause();
     const { offsets } = client.admin();
-    await expect(scheduler.until(offsets.max(OTHER_QUEUE, { timeoutMs: 2000 }))).rejects.toThrow();
+    await expect(scheduler.until(offsets.max(OTHER_QUEUE, { timeoutMs: 2000 }))).rejects.toThrow('no response after 2000 ms');
     other.resume();
     await scheduler.advance(200);
     await scheduler.until(consumer.shutdown());
@@ -126,7 +126,7 @@ describe('a silent broker', () => {
     const messages = await scheduler.until(consumer.receive());
     await scheduler.advance(100);
     other.pause();
-    await expect(send()).rejects.toThrow();
+    await expect(send()).rejects.toThrow('no response after 3000 ms');
     clock.after(500, () => other.resume());
     expect(await scheduler.until(Promise.all(messages.map((message) => consumer.ack(message))))).toHaveLength(1);
   });

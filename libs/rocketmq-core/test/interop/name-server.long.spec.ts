@@ -4,10 +4,9 @@ import { eventually } from '../../testing/eventually.js';
 import { type JavaServer, startJavaBroker, withoutTimer } from '../kit/java-cluster.js';
 import { JavaDriver } from '../kit/java-driver.js';
 import { JavaTools } from '../kit/java-tools.js';
-import { isLong } from '../kit/sizes.js';
 
 // Apache brokers and tools with two name servers of ours.
-const brokers = isLong ? ['5.5.1', '5.3.3', '4.9.7'] : ['5.5.1'];
+const brokers = ['5.5.1', '5.3.3', '4.9.7'];
 const toolsOf = (broker: string) => (broker === '4.9.7' ? '4.9.8' : broker);
 
 describe.each(brokers)('our name servers with an Apache broker %s', (version) => {
@@ -58,7 +57,7 @@ describe.each(brokers)('our name servers with an Apache broker %s', (version) =>
     expect(await tools.run('updateNamesrvConfig', '-n', addresses, '-k', 'kvConfigPath', '-v', '/tmp/x')).not.toContain('success');
   }, 240_000);
 
-  it('carry a Java client on when one of them dies, and forget a broker that is killed', async () => {
+  it('keep serving a Java client when one of them dies, and forget a broker that is killed', async () => {
     const driver = await JavaDriver.start(toolsOf(version), addresses);
     try {
       await driver.producer({ name: 'p' });

@@ -18,7 +18,7 @@ export interface Frame<Transaction = unknown> {
   readonly isHook?: boolean;
   /** Set for the statement of a send or hook, which it submits again. */
   readonly redo?: () => void;
-  /** Set for the placeholder of a send. The gate of the transaction with this state calls `record` instead of sending it. */
+  /** Set for the placeholder of a send. The `StatementGate` of the transaction with this state calls `record` instead of running the statement. */
   readonly placeholder?: { readonly state: object; readonly record: () => Promise<undefined> };
   /** Set for the inserts at the commit. The subscribers that a library calls for them are awaited, although the work has returned. */
   readonly isAwaited?: boolean;
@@ -26,6 +26,7 @@ export interface Frame<Transaction = unknown> {
   readonly mayDeferBegin?: boolean;
   /** Set while `database.transaction` is inside the transaction of a `@Transactional()` method. It waits for these sends. */
   adoptedSends?: PromiseLike<unknown>[] | undefined;
+  /** Set while sends join a transaction that the application has opened itself. */
   readonly adoption?: Adoption | undefined;
 }
 

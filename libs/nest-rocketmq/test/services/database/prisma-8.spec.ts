@@ -206,7 +206,7 @@ describe('Prisma 8', () => {
       const { db, run, transaction } = await start({ middleware: [recorder] });
       await execute(running.rival, 'CREATE TABLE deferred (id text UNIQUE DEFERRABLE INITIALLY DEFERRED)');
       const work = () => create(db, 'a').then(() => run(`WITH added AS (INSERT INTO deferred VALUES ('a'), ('a')) SELECT 'a' AS id`));
-      await expect(transaction(work)).rejects.toThrow();
+      await expect(transaction(work)).rejects.toThrow('Transaction commit failed');
       expect(recorder.take()).toEqual({ a: 'unknown in a transaction' });
     });
 

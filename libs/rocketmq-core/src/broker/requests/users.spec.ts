@@ -37,8 +37,8 @@ describe('the sealed answer to AUTH_LIST_USER over a network', () => {
     const body = listFor('boss');
     expect(decodeUserList(unseal(body, boss.password)).map(({ password }) => password)).toEqual([boss.password, clerk.password]);
     expect([body.includes(clerk.password), body.equals(listFor('boss'))]).toEqual([false, false]);
-    expect(() => unseal(body, clerk.password)).toThrow();
-    expect(() => unseal(body.subarray(0, -1), boss.password)).toThrow();
+    expect(() => unseal(body, clerk.password)).toThrow('unable to authenticate data');
+    expect(() => unseal(body.subarray(0, -1), boss.password)).toThrow('unable to authenticate data');
   });
 
   it('has no password for another user', () => {

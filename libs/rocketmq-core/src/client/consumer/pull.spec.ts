@@ -118,6 +118,6 @@ describe('pullOutcome', () => {
   });
 
   it('refuses a body that is no row of records', () => {
-    expect(() => pullOutcome(answerOf(0, {}, storedRecord().subarray(0, 60)), all, 7)).toThrow();
+    expect(() => pullOutcome(answerOf(0, {}, storedRecord().subarray(0, 60)), all, 7)).toThrow('no message at byte 0 of 60: partial');
   });
 });

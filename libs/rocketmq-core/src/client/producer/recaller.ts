@@ -27,14 +27,9 @@ export class Recaller {
     if (handle === undefined) throw new InvalidInput('recallHandle', 'the value is not a valid recall handle');
     const handleTopic = namespace === undefined ? handle.topic : namespace.remove(handle.topic);
     if (handleTopic !== topic) throw new InvalidInput('recallHandle', `the recall handle belongs to topic ${handleTopic}, not ${topic}`);
-    const address = await this.addressOf(handle.brokerName, topic);
+    const address = await needMaster({ brokerName: handle.brokerName, topic }, this.parts);
     const header = { producerGroup: group, topic, recallHandle, bname: handle.brokerName };
     const recalled = calls.recall(address, header, limits);
     return trace?.()?.recalled(recalled, { group, topic, messageId: handle.messageId }) ?? recalled;
-  }
-
-  private async addressOf(brokerName: string, topic: string): Promise<string> {
-    const address = await needMaster({ brokerName, topic }, this.parts);
-    return address;
   }
 }

@@ -64,6 +64,8 @@ describe('batch body', () => {
   });
 
   it('refuses to write properties whose length would turn negative', () => {
-    expect(() => encodeBatchBody([{ flag: 0, body: Buffer.alloc(0), properties: 'x'.repeat(32768) }])).toThrow();
+    expect(() => encodeBatchBody([{ flag: 0, body: Buffer.alloc(0), properties: 'x'.repeat(32768) }])).toThrow(
+      'must not exceed 32767 bytes',
+    );
   });
 });

@@ -238,7 +238,8 @@ describe('record', () => {
 
   it('never writes past the buffer it was given', () => {
     const value = content();
-    for (let size = 0; size < recordSize(value); size++) expect(() => encodeRecord(Buffer.alloc(size), 0, value, place)).toThrow();
+    for (let size = 0; size < recordSize(value); size++)
+      expect(() => encodeRecord(Buffer.alloc(size), 0, value, place)).toThrow(/bounds|out of range|does not fit in the buffer/);
   });
 
   it('decodes the messages of an answer and refuses other bytes', () => {

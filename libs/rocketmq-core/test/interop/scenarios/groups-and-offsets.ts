@@ -216,7 +216,7 @@ const permitted: readonly Scenario[] = [
     async run(world) {
       const { from } = world;
       const topic = await world.topic('permission', { perm: 4 });
-      await expect(from.send({ topic, prefix: 'no' })).rejects.toThrow();
+      await expect(from.send({ topic, prefix: 'no' })).rejects.toThrow('the topic or its brokers are read-only');
       await world.changeTopic(topic, { readQueueNums: 4, writeQueueNums: 4, perm: 6 });
       const sender = await world.client();
       const producer = sender.producer({ group: 'permitted', sendMsgTimeoutMs: answerTimeoutMs });

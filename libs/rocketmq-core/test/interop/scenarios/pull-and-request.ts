@@ -50,7 +50,7 @@ export const pullAndRequestScenarios: readonly Scenario[] = [
     async run({ from, to, topic: create, named }) {
       const topic = await create('ask-in-vain');
       await to.consume({ group: named('silent'), topic });
-      await expect(from.request(topic, 'in-vain', 2000)).rejects.toThrow();
+      await expect(from.request(topic, 'in-vain', 2000)).rejects.toThrow(/no reply: |wait reply message timeout/);
     },
   },
   {
@@ -136,7 +136,7 @@ export const pullAndRequestScenarios: readonly Scenario[] = [
       await from.send({ topic, prefix: 'last', count: 1, queueId: 0 });
       expect((await pulling.pollAll(1)).map(({ key }) => key)).toEqual(['last-0']);
       expect(await pulling.offsetForTimestamp(0, 0)).toBe(0);
-      await expect(pulling.seek(0, 99)).rejects.toThrow();
+      await expect(pulling.seek(0, 99)).rejects.toThrow(/offset 99 is out of range|Seek offset illegal/);
     },
   },
   {
