@@ -386,7 +386,7 @@ describe('the page of the console', () => {
     await viewer.sees(`Start a name server at ${namesrvAddr}`);
     await viewer.screenshot('no-name-server');
     await startNameServer(port);
-    await viewer.sees(`npm run broker -- -n '${namesrvAddr}'`);
+    await viewer.sees(`rocketmq-broker -n '${namesrvAddr}'`);
     await viewer.screenshot('no-broker');
     await startBroker(namesrvAddr);
     await viewer.seesColumn('Brokers', 'State', ['Up']);
