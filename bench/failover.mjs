@@ -28,6 +28,7 @@ const { ClientInstance } = await import(join(root, 'libs/rocketmq-core/dist/src/
 const topic = 'probe';
 const brokerName = 'broker-a';
 const PATIENCE_MS = 120_000;
+/** Without these limits, Apache's JVMs do not fit on two cores. They also make its times too long for a fair comparison. */
 const jvm = ['-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 const faults = { kill: { signal: 'SIGKILL', goalSeconds: 5 }, freeze: { signal: 'SIGSTOP', goalSeconds: 8 } };
 

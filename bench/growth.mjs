@@ -1,4 +1,4 @@
-// Measures how the broker grows with topics, groups and clients: see README.md.
+// Measures how the broker grows with topics, groups and clients. It needs `ulimit -n` above 10,000.
 // Usage: npm run bench:growth -- [--counts 100,1000,10000] [--rounds 3] [--save]
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -100,7 +100,7 @@ for (const count of counts) {
   results.push(await inRounds(flags.rounds, () => measure(count)));
 }
 const cells = rows.map(([title, of]) => [title, ...results.map(of)]);
-const intro = `${hardware()}. ${PARALLEL} requests at a time; medians of ${flags.rounds} rounds.`;
+const intro = `${hardware()}. Topics, groups and clients are added ${PARALLEL} at a time, while another client sends a request every 5 ms; medians of ${flags.rounds} rounds.`;
 const report = ['# Growth', '', intro, '', ...table(['', ...counts.map(whole)], cells)].join('\n');
 console.log(report);
 if (flags.save) save('growth', report);

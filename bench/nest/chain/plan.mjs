@@ -13,7 +13,9 @@ const ours = { program: 'ours', clone: root };
 const contestants = {
   ours: { title: 'ours', application: ours, peers: SINGLE_PEERS },
   keyed: { title: 'ours, sharding keys', application: ours, isKeyed: true, peers: SINGLE_PEERS },
+  // The processes share the load, the queues and the outbox. On two cores, this shows the cost of more processes and not their gain.
   four: { title: 'ours, four processes', application: { ...ours, processes: 4 } },
+  // It has unprepared SQL, a relay that reads the table, and no error handling.
   floor: { title: 'our design by hand', application: { program: 'floor', clone: root }, peers: SINGLE_PEERS },
   'graphile-worker': { title: 'graphile-worker', application: { program: 'graphile-worker' } },
   batches: { title: 'ours, batch listeners', application: { ...ours, isBatch: true }, peers: BATCH_PEERS },
@@ -47,6 +49,7 @@ const parts = {
     figure: rate,
     usual: ['keyed', 'graphile-worker', 'batches', 'polling'],
   },
+  // A request writes and sends an event, for which five listeners each write a row. The peers add a job for each listener.
   groups: {
     title: 'Database CPU µs per event, five groups',
     setup: { ...near, firstTopic: 'announced' },

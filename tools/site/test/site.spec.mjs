@@ -1,3 +1,4 @@
+// `npm run test:long` does not find this file. For its further cases, run `TEST_SIZE=long npm run jest -- --selectProjects site` after the step `site`.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
