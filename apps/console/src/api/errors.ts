@@ -44,8 +44,10 @@ export interface ErrorBody {
   readonly error: Failure;
 }
 
-/** A part that is missing from a response. */
-export interface Problem extends Failure {
+/** A part of a response that is missing or uncertain. */
+export interface Problem extends Omit<Failure, 'code'> {
+  /** With `truncated`, a limit has ended the search. With `assumed`, the response has a substitute for a value that could not be read. */
+  readonly code: ErrorCode | 'truncated' | 'assumed';
   /** The broker, topic or group that could not be read. */
   readonly source: string;
 }

@@ -27,6 +27,11 @@ export interface MessageRow {
   readonly reconsumeTimes: number;
 }
 
+export interface FoundRow extends MessageRow {
+  /** Set while the message waits for its delay. Its `place` is then in a system topic. `dueAt` is missing for a delay level. */
+  readonly delay?: { readonly dueAt?: number };
+}
+
 /** Messages, the newest first. A search reads a limited number of messages, so an empty page may have a next one. */
 export interface MessagePage<Row = MessageRow> extends PartialResult {
   readonly messages: readonly Row[];

@@ -8,6 +8,7 @@ import type {
   DeadLetterRow,
   DelayedRow,
   FailureList,
+  FoundRow,
   MessageDetail,
   MessagePage,
   MessageTrack,
@@ -40,8 +41,8 @@ interface Outputs {
   'POST group/unblock': { readonly isPending: boolean };
   'GET messages': MessagePage;
   'GET messages.csv': string;
-  'GET messages/find': MessagePage & {
-    /** The number of topics that were not searched. */
+  'GET messages/find': MessagePage<FoundRow> & {
+    /** The number of topics beyond the limit of a search. */
     readonly skippedTopics: number;
   };
   'GET story': Story;

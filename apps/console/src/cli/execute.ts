@@ -27,7 +27,9 @@ export async function execute(command: CommandDefinition, values: Values, sessio
     if (!session.signal.aborted && !isClosedPipe(error)) {
       // A broker that did not answer may have what was not found.
       const code = session.hasFailures ? ExitCode.failed : exitCodeOf(error);
+      const { problems } = session;
       if (!(session.hasFailures && error instanceof NotFound)) session.fail(error);
+      session.output.printProblems(problems);
       return code;
     }
   } finally {
@@ -44,12 +46,13 @@ async function runOnce(command: CommandDefinition, values: Values, session: Sess
       session.signal.throwIfAborted();
       await session.output.printNext(report, command.lineFields);
     }
-    return;
+    return session.output.printProblems(session.problems);
   }
   const report = await result;
   if (command.stopsGracefully !== true) session.signal.throwIfAborted();
   const hasOnlyFailures = session.hasFailures && Array.isArray(report) && report.length === 0;
-  if (!hasOnlyFailures) await session.output.print(report);
+  if (hasOnlyFailures) session.output.printProblems(session.problems);
+  else await session.output.print(report, session.problems);
 }
 
 /** People watch a cluster during restarts and fail-overs, so a server that is away does not end the loop. */
@@ -59,6 +62,7 @@ async function repeat(command: CommandDefinition, values: Values, session: Sessi
       const report = await command.run(values, session);
       session.signal.throwIfAborted();
       await session.output.printNext(report);
+      session.output.printProblems(session.problems);
     } catch (error) {
       if (round === 0 || !(isOperationFailed(error) || error instanceof NotFound)) throw error;
       session.fail(error);

@@ -1,4 +1,13 @@
-import { type BrokerFailure, isCallRefused, isInvalidInput, isNoPermission, isOperationFailed, ResponseCode } from 'rocketmq-core/client';
+import {
+  type BrokerFailure,
+  isCallRefused,
+  isInvalidInput,
+  isNoPermission,
+  isOperationFailed,
+  ResponseCode,
+  type ResultNotice,
+  type WithNotices,
+} from 'rocketmq-core/client';
 import type { ErrorCode, Failure, Problem } from '../api/index.js';
 
 /** Refuses an HTTP request. The viewer sees the message. */
@@ -34,14 +43,27 @@ export function failureOf(error: unknown): Failure {
 
 export const problemOf = (source: string, error: unknown): Problem => ({ source, ...failureOf(error) });
 
-interface WithFailures {
+const noticeCodes = { denied: 'no-permission', truncated: 'truncated', assumed: 'assumed', stopped: 'broker-unreachable' } as const;
+
+export const problemOfNotice = ({ kind, source, message }: ResultNotice): Problem => ({ source, code: noticeCodes[kind], message });
+
+/** The view adds the stopped brokers to every result, so they are left out here. */
+export const noticedProblems = ({ notices = [] }: WithNotices): Problem[] =>
+  notices.filter(({ kind }) => kind !== 'stopped').map(problemOfNotice);
+
+/** The problem that goes with the field `truncated` of a response. */
+export const truncation = (isTruncated: boolean, source: string, message: string): Problem[] =>
+  isTruncated ? [{ source, code: 'truncated', message }] : [];
+
+interface WithFailures extends WithNotices {
   readonly failures: readonly Pick<BrokerFailure, 'brokerName' | 'error'>[];
 }
 
-/** One problem for each broker, however many of the results lack it. */
+/** One problem for each broker, however many of the results lack it, and one for each notice. */
 export function problemsOf(...results: readonly WithFailures[]): Problem[] {
   const errors = new Map(results.flatMap(({ failures }) => failures.map(({ brokerName, error }) => [brokerName, error])));
-  return [...errors].map(([brokerName, error]) => problemOf(brokerName, error));
+  const noticed = new Map(results.flatMap(noticedProblems).map((problem) => [problem.message, problem]));
+  return [...[...errors].map(([brokerName, error]) => problemOf(brokerName, error)), ...noticed.values()];
 }
 
 /** For a result on which a change depends. @throws the error of the first missing broker */

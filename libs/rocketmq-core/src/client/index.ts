@@ -62,6 +62,7 @@ export type { FigureAdmin } from './admin/figures.js';
 export type { GroupAdmin, GroupProgress } from './admin/groups.js';
 export type { ResetOptions } from './admin/offset-reset.js';
 export type { MessageTrace, TraceAdmin, TraceQuery } from './admin/message-traces.js';
+export type { ResultNotice, WithNotices } from './admin/notices.js';
 export type { OffsetAdmin } from './admin/offsets.js';
 export type { OrderConfAdmin } from './admin/order-conf.js';
 export type { ControllerGroup, ReplicaSetName, ReplicationAdmin } from './admin/replication.js';

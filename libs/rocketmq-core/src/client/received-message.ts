@@ -95,6 +95,19 @@ export function storedMessage(message: MessageExt, queue: MessageQueue): Receive
   }
 }
 
+/** As `storedMessage`, but the body is decompressed at each access and never kept. A response of 12 MiB can expand to gigabytes. */
+export function lazyMessage(message: MessageExt, queue: MessageQueue): ReceivedMessage {
+  const { sysFlag } = message;
+  if (!isCompressed(sysFlag)) return storedMessage(message, queue);
+  return {
+    ...storedMessage(Object.create(message, { sysFlag: { value: 0 } }) as MessageExt, queue),
+    sysFlag,
+    get body() {
+      return storedMessage(message, queue).body;
+    },
+  };
+}
+
 /**
  * Every field is an own value, so that a spread, `structuredClone` and `postMessage` copy it. Getters of the prototype are lost in a copy, a proxy
  * cannot be cloned, and defining getters on each instance takes as long as computing the values.

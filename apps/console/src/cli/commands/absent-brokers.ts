@@ -31,6 +31,7 @@ export function warnOfAbsent(session: Session, scope: BrokerScope, command: stri
   if (scope.absent.length > 0) session.output.note(scope.explain('nothing was created or updated there', finish));
 }
 
-export function warnOfStopped({ output }: Session, { stopped }: BrokerScope): void {
-  for (const brokerName of namesOf(stopped)) output.note(`broker ${brokerName} is not running, so it is not listed`);
+export function warnOfStopped(session: Session, { stopped }: BrokerScope): void {
+  for (const source of namesOf(stopped))
+    session.notice({ kind: 'stopped', source, message: `broker ${source} is not running, so it is not listed` });
 }

@@ -143,7 +143,11 @@ const producerConnection = defineCommand({
   options: { producerGroup: required('g', name, 'the producer group'), topic: topicOption },
   async run({ producerGroup, topic }, session) {
     await findRoute(session, topic);
-    const producers = session.itemsOf(await session.admin.members.producersOf(topic)).filter(({ group }) => group === producerGroup);
+    const found = await session.admin.members.producersOf(topic);
+    // The command does not show `lastSentAt`, which is the only value that can be assumed.
+    const producers = session
+      .itemsOf({ ...found, notices: found.notices?.filter(({ kind }) => kind !== 'assumed') })
+      .filter(({ group }) => group === producerGroup);
     if (producers.length === 0) throw new NotFound(`group ${producerGroup} has no online producers`);
     return producers.map(({ clientId, address, language, version }) => ({ clientId, address, language, version }));
   },

@@ -72,7 +72,7 @@ const deadLetterList = defineCommand({
   options: { group: optional('g', name, 'show only this consumer group') },
   async run({ group: wanted }, session) {
     const letters = session.client.deadLetters();
-    const counts = wanted === undefined ? session.itemsOf(await letters.counts()) : await letters.list([wanted]);
+    const counts = wanted === undefined ? session.itemsOf(await letters.counts()) : session.noted(await letters.list([wanted]));
     if (wanted !== undefined && counts[0]?.messages === 0) await assertGroupExists(session, wanted);
     return counts.map(({ group, messages, pending, lastAt }) => ({ group, messages, pending, lastTime: dateOf(lastAt) }));
   },
@@ -108,12 +108,13 @@ const printDeadLetter = defineCommand({
     do {
       const query = { ...selectionOf(filter), state, cursor, limit: Math.min(left, PAGE_SIZE), signal: session.signal };
       const page = await session.client.deadLetters().browse(group, query);
-      yield* session.itemsOf(page).map(reportOf);
+      for (const letter of session.itemsOf(page)) yield reportOf(letter);
       left -= page.items.length;
       cursor = page.cursor;
     } while (cursor !== undefined && left > 0);
     if (left === maxNum) throw new NotFound(`no matching dead letters were found for group ${group}`);
-    if (cursor !== undefined) session.output.note(`stopped after ${maxNum} messages; use -m to raise the limit`);
+    if (cursor !== undefined)
+      session.notice({ kind: 'truncated', source: group, message: `stopped after ${maxNum} messages; use -m to raise the limit` });
   },
 });
 

@@ -58,12 +58,18 @@ async function progressOf(session: Session, group: string, { topicName, cluster 
  * As in mqadmin, a group appears once it has a retry topic. Unlike there, a POP retry topic counts for its group, and a group that only pops appears
  * once it has offsets.
  */
-async function consumingGroups({ admin }: Session): Promise<string[]> {
+async function consumingGroups(session: Session): Promise<string[]> {
+  const { admin } = session;
   const all = await admin.topics.list();
   const letterStates = new Set(all.filter(isDlqTopic).map((topic) => retryTopic(progressGroupOf(topic.slice(dlqTopic('').length)))));
   const retryTopics = all.filter((topic) => isRetryTopic(topic) && !letterStates.has(topic));
-  // The query of each group reports the brokers that fail.
-  const { items } = await admin.catalog.lags();
+  const { items, failures } = await admin.catalog.lags();
+  for (const { brokerName, error } of failures)
+    session.omit(
+      error,
+      brokerName,
+      `groups without a retry topic may be missing, because ${brokerName} did not list its groups: ${error.message}`,
+    );
   const isOfApplication = ({ topic }: { topic: string }) => !isDlqTopic(topic) && !isSystemTopic(topic);
   const committed = items.filter(({ group, topics }) => !isSystemGroup(group) && topics.some(isOfApplication)).map(({ group }) => group);
   const known = new Set(items.map(({ group }) => group));

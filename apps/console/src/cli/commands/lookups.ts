@@ -167,8 +167,8 @@ export async function findQueues(
   const { topic, cluster, brokerName, queueId } = choice;
   await findRoute(session, topic);
   const isChosen = (broker: { readonly brokerName: string }) => brokerName === undefined || broker.brokerName === brokerName;
-  const { items, failures } = await session.admin.catalog.queues(topic);
-  const queues = await inCluster(session, cluster, session.itemsOf({ items, failures: failures.filter(isChosen) }));
+  const { items, failures, notices } = await session.admin.catalog.queues(topic);
+  const queues = await inCluster(session, cluster, session.itemsOf({ items, failures: failures.filter(isChosen), notices }));
   const [first, ...others] = sortedByQueue(queues).filter(
     ({ queue }) => isChosen(queue) && (queueId === undefined || queue.queueId === queueId),
   );

@@ -1,10 +1,12 @@
 import type { MessageTrace, ReceivedMessage } from 'rocketmq-core/client';
+import { delayOf } from '../../server/routes/message-rows.js';
 import { defaulted, defineCommand, flag, optional, required, unsupported, type ValuesOf } from '../definition/command.js';
 import { messageOf, NotFound, UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
 import { charset, integer, listOf, name, time } from '../definition/values.js';
+import { LargeList, type Report } from '../output/report.js';
 import { clusterOption, findBrokers, findQueues, findRoute, inCluster, topicOption } from './lookups.js';
-import { bodyOf, headersOf } from './message-report.js';
+import { bodyOf, bodyStartOf, headersOf } from './message-report.js';
 import { dateOf, placeOf } from './rows.js';
 
 const bodyFormat = optional('f', charset, 'the character set of the message body (default: UTF-8)');
@@ -24,18 +26,25 @@ const oldestFirst = (messages: readonly ReceivedMessage[]) =>
   messages.toSorted((a, b) => a.storeTimestamp - b.storeTimestamp || a.physicalOffset - b.physicalOffset);
 
 /** A user who may read a message need not have the permission to inspect its consumer groups. */
-async function detailsOf({ admin, output }: Session, message: ReceivedMessage, bodyCharset: string | undefined) {
-  const groups = await admin.messages.consumption(message).then(
-    (tracks) => tracks.map(({ group, trackType, state, retries }) => ({ group, trackType, state, retries })),
-    (error: unknown) => void output.note(`failed to query the consumption status of the message: ${messageOf(error)}`),
-  );
-  return { ...headersOf(message), ...bodyOf(message, bodyCharset), groups };
+async function groupsOf(session: Session, message: ReceivedMessage) {
+  try {
+    const tracks = session.noted(await session.admin.messages.consumption(message));
+    return tracks.map(({ group, trackType, state, retries }) => ({ group, trackType, state, retries }));
+  } catch (error) {
+    session.omit(error, 'groups', `failed to query the consumption status of the message: ${messageOf(error)}`);
+    return undefined;
+  }
+}
+
+async function detailsOf(session: Session, messages: readonly ReceivedMessage[], bodyCharset: string | undefined): Promise<Report> {
+  const rows = await session.each('messages', messages, async (message) => ({ message, groups: await groupsOf(session, message) }));
+  return LargeList.of(rows, ({ message, groups }) => ({ ...headersOf(message), ...bodyOf(message, bodyCharset), groups }));
 }
 
 /** A producer that repeats a send stores several copies with one id. @throws NotFound */
 async function findCopies(session: Session, id: string, { topic, cluster }: { readonly topic?: string; readonly cluster?: string }) {
   if (topic !== undefined) await findRoute(session, topic);
-  const copies = await inCluster(session, cluster, session.itemsOf(await session.admin.messages.byId(id, { topic })));
+  const copies = await inCluster(session, cluster, session.itemsOf(await session.admin.messages.byId(id, { topic, lazyBodies: true })));
   if (copies.length === 0)
     throw new NotFound(
       `message ${id} was not found${topic === undefined ? '; to look up a unique id, specify the topic with -t' : ` in topic ${topic}`}`,
@@ -43,10 +52,9 @@ async function findCopies(session: Session, id: string, { topic, cluster }: { re
   return oldestFirst(copies);
 }
 
-function showOrDeliver(session: Session, messages: readonly ReceivedMessage[], choice: ValuesOf<typeof byIdOptions>): Promise<object[]> {
+function showOrDeliver(session: Session, messages: readonly ReceivedMessage[], choice: ValuesOf<typeof byIdOptions>): Promise<Report> {
   const { consumerGroup: group, clientId } = choice;
-  if ((group ?? clientId) === undefined)
-    return session.each('messages', messages, (message) => detailsOf(session, message, choice.bodyFormat));
+  if ((group ?? clientId) === undefined) return detailsOf(session, messages, choice.bodyFormat);
   if (group === undefined || clientId === undefined) throw new UsageError('to deliver a message, specify both -g and -d');
   return session.each('messages', messages, async ({ messageId, offsetMessageId, queue }) => {
     const [{ address }] = await findBrokers(session, { brokerName: queue.brokerName });
@@ -113,7 +121,7 @@ const queryMsgByKey = defineCommand({
     const found = await inCluster(
       session,
       cluster,
-      session.itemsOf(await session.admin.messages.byKey(topic, msgKey, { begin, end, limit })),
+      session.itemsOf(await session.admin.messages.byKey(topic, msgKey, { begin, end, limit, lazyBodies: true })),
     );
     if (found.length === 0) throw new NotFound(`no message with key ${msgKey} was found in topic ${topic}`);
     return oldestFirst(found).map((message) => ({
@@ -121,14 +129,14 @@ const queryMsgByKey = defineCommand({
       ...placeOf(message.queue),
       queueOffset: message.queueOffset,
       storeTime: dateOf(message.storeTimestamp),
-      ...(session.output.isInteractive && bodyOf(message)),
+      ...(session.output.isInteractive && bodyStartOf(message)),
     }));
   },
 });
 
 const findMessage = defineCommand({
   name: 'findMessage',
-  summary: 'Find messages by id or key in all topics, including dead-letter topics',
+  summary: 'Find messages by id or key in all topics, including delayed messages and dead letters',
   options: {
     idOrKey: required('', name, 'the message id or key to search for'),
     maxNum: defaulted('m', resultLimit, 'the maximum number of messages to show', 64),
@@ -136,9 +144,20 @@ const findMessage = defineCommand({
   async run({ idOrKey, maxNum: limit }, session) {
     const all = session.itemsOf(await session.admin.catalog.topics());
     const topics = all.filter(({ kind }) => kind === 'normal' || kind === 'dead-letter').map(({ topic }) => topic);
-    const found = session.itemsOf(await session.admin.messages.find(idOrKey, topics, { limit, signal: session.signal }));
-    if (found.length === 0) throw new NotFound(`no message with the id or key ${idOrKey} was found`);
-    return oldestFirst(found).map((message) => ({ ...headersOf(message), ...bodyOf(message) }));
+    const result = await session.admin.messages.find(idOrKey, topics, {
+      limit,
+      withDelayed: true,
+      lazyBodies: true,
+      signal: session.signal,
+    });
+    const found = session.itemsOf(result);
+    if (found.length === 0)
+      throw new NotFound(`no message with the id or key ${idOrKey} was found${result.notices ? ' in the part that was searched' : ''}`);
+    return LargeList.of(oldestFirst(found), (message) => {
+      const delay = delayOf(message);
+      const waiting = delay && { state: 'delayed', destination: delay.topic, dueTime: dateOf(delay.dueAt) };
+      return { ...headersOf(message), ...waiting, ...bodyOf(message) };
+    });
   },
 });
 
@@ -156,7 +175,7 @@ const queryMsgByOffset = defineCommand({
   async run(choice, session) {
     const [{ queue, minOffset, maxOffset }] = await findQueues(session, choice);
     const message = await session.admin.messages.at(queue, choice.offset);
-    if (message !== undefined) return [await detailsOf(session, message, choice.bodyFormat)];
+    if (message !== undefined) return detailsOf(session, [message], choice.bodyFormat);
     const stored = maxOffset > minOffset ? `contains offsets ${minOffset} to ${maxOffset - 1}` : 'is empty';
     throw new NotFound(`there is no message at offset ${choice.offset}: the queue ${stored}`);
   },
@@ -176,8 +195,8 @@ const queryMsgTraceById = defineCommand({
     ...periodOptions,
     maxNum: defaulted('c', resultLimit, 'the maximum number of trace messages to read from each broker', 64),
   },
-  async run({ msgId, traceTopic, beginTimestamp: begin, endTimestamp: end, maxNum }, { admin }) {
-    const traces = await admin.traces.ofMessage(msgId, { traceTopic, begin, end, maxNum });
+  async run({ msgId, traceTopic, beginTimestamp: begin, endTimestamp: end, maxNum }, session) {
+    const traces = session.noted(await session.admin.traces.ofMessage(msgId, { traceTopic, begin, end, maxNum }));
     if (traces.length === 0)
       throw new NotFound(
         `no trace was found for ${msgId}; tracing requires enableMsgTrace on the clients and traceTopicEnable on a broker`,

@@ -11,6 +11,15 @@ export function bodyOf({ body }: ReceivedMessage, charset = 'utf-8') {
   }
 }
 
+const CELL_LENGTH_MAX = 4096;
+
+/** For a cell of a table in a terminal. A substring would keep the whole body in memory, so the start is copied. */
+export function bodyStartOf(message: ReceivedMessage): object {
+  const startOf = (text: string) => (text.length > CELL_LENGTH_MAX ? `${Buffer.from(text.slice(0, CELL_LENGTH_MAX)).toString()}…` : text);
+  const { body, bodyBase64 = '' } = bodyOf(message);
+  return body === undefined ? { bodyBase64: startOf(bodyBase64) } : { body: startOf(body) };
+}
+
 export const headersOf = (message: ReceivedMessage) => ({
   messageId: message.messageId,
   offsetMessageId: message.offsetMessageId,

@@ -66,8 +66,13 @@ const consumeMessage = defineCommand({
     if (scan.offset !== undefined && scan.queueId === undefined) throw new UsageError('-o requires -b and -i');
     let printed = 0;
     for await (const message of scanQueues(session, scan)) {
+      if (printed++ === limit)
+        return session.notice({
+          kind: 'truncated',
+          source: scan.topic,
+          message: `stopped after ${limit} messages; use -c to raise the limit`,
+        });
       yield { ...headersOf(message), ...bodyOf(message) };
-      if (++printed === limit) return;
     }
   },
 });

@@ -26,6 +26,7 @@ export async function* scanQueues(session: Session, scan: Scan): AsyncGenerator<
     for (let offset = from; offset < to;) {
       const { messages, nextOffset } = await session.admin.messages.read(queue, offset, {
         group: scan.consumerGroup,
+        lazyBodies: true,
         signal: session.signal,
       });
       if (nextOffset <= offset) break;

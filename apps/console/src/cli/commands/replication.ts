@@ -2,7 +2,8 @@ import type { HARuntimeInfo } from 'rocketmq-core/protocol';
 import { defineCommand, flag, optional, repeatable, required } from '../definition/command.js';
 import { NotFound } from '../definition/errors.js';
 import { address, integer, listOf, name } from '../definition/values.js';
-import { askBrokers, clusterOption, findBrokers, targetOptions } from './lookups.js';
+import { warnOfStopped } from './absent-brokers.js';
+import { askBrokers, clusterOption, findBrokers, findListedScope, targetOptions } from './lookups.js';
 import { dateOf, sortedByName } from './rows.js';
 
 const controllerOption = required('a', address, 'one or more controller addresses, separated by semicolons');
@@ -56,6 +57,7 @@ const getSyncStateSet = defineCommand({
   summary: 'Show the masters and their in-sync replicas',
   options: { controllerAddress: controllerOption, ...setOptions },
   async run({ controllerAddress, brokerName: wanted, clusterName }, session) {
+    if (wanted === undefined) warnOfStopped(session, await findListedScope(session, { clusterName }));
     // The controllers also know a set of which no broker is registered.
     const names = wanted === undefined ? (await findBrokers(session, { clusterName })).map(({ brokerName }) => brokerName) : [wanted];
     const sets = await session.admin.replication.syncStateSets(controllerAddress, [...new Set(names)]);
@@ -78,6 +80,7 @@ const getBrokerEpoch = defineCommand({
   summary: 'Show the epoch history of each replica',
   options: setOptions,
   async run(choice, session) {
+    warnOfStopped(session, await findListedScope(session, choice));
     const rows = await session.each('brokers', await findBrokers(session, choice), async ({ brokerName, address }) => {
       const { brokerId, epochList, maxOffset } = await session.admin.replication.epochs(address);
       return epochList.map(({ epoch, startOffset, endOffset }, index) => ({

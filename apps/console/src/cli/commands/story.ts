@@ -51,12 +51,19 @@ export const story = defineCommand({
   },
   async run({ idOrKey, handledAt }, session) {
     const found = await readStory(session.client, { idOrKey, handledAt });
+    const stopped = session.problems;
     for (const { source, code, message } of found.problems) {
+      // The lines of the story say that it is cut off.
+      if (code === 'truncated' && source === 'story') continue;
+      if (code === 'truncated') session.notice({ kind: code, source, message });
+      // These two sources stand for a count of topics or groups.
+      else if (code === 'no-permission' && ['topics', 'groups'].includes(source)) session.notice({ kind: 'denied', source, message });
       // In a shared cluster, every story meets the topics of other teams.
-      if (code === 'no-permission' && isKnown(found)) session.output.note(`${source} was not searched, because you may not read it`);
+      else if (code === 'no-permission' && isKnown(found))
+        session.notice({ kind: 'denied', source, message: `${source} was not searched, because you may not read it` });
       else session.fail(message, source);
     }
     if (found.messages.length === 0 && !found.truncated) throw new NotFound(`no message with the id or key ${idOrKey} was found`);
-    return session.output.isJson ? found : storyLines(found);
+    return session.output.isJson ? { ...found, problems: [...found.problems, ...stopped] } : storyLines(found);
   },
 });

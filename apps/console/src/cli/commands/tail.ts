@@ -75,7 +75,7 @@ class Follower {
     // A queue that appears later may be an old one, of a broker that was away.
     const offset = this.offsets.get(keyOf(queue)) ?? (await admin.offsets.search(queue, this.startedAt, { signal }));
     const { messages, nextOffset } =
-      offset === maxOffset ? { messages: [], nextOffset: offset } : await admin.messages.read(queue, offset, { signal });
+      offset === maxOffset ? { messages: [], nextOffset: offset } : await admin.messages.read(queue, offset, { signal, lazyBodies: true });
     this.offsets.set(keyOf(queue), nextOffset);
     return messages;
   }
@@ -99,13 +99,10 @@ export const tail = defineCommand({
     const follower = new Follower(session, topic, await findQueues(session, { topic }));
     if (last > 0) {
       const page = await session.admin.messages.browse(topic, { tag, key, text, limit: last, signal: session.signal });
-      if (page.ended !== 'all' && page.items.length < last) session.output.note(`only the last ${page.scanned} messages were searched`);
+      if (page.ended !== 'all' && page.items.length < last)
+        session.notice({ kind: 'truncated', source: topic, message: `only the last ${page.scanned} messages were searched` });
       else if (page.items.length === 0 && !follow) session.output.note('no results');
-      yield* session
-        .itemsOf(page)
-        .filter((message) => !follow || !follower.willRead(message))
-        .reverse()
-        .map(reportOf);
+      for (const message of session.itemsOf(page).toReversed()) if (!follow || !follower.willRead(message)) yield reportOf(message);
     }
     if (!follow) return;
     const matches = messageTest({ tag, key, text });

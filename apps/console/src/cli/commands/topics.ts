@@ -75,7 +75,11 @@ const topicClusterList = defineCommand({
   name: 'topicClusterList',
   summary: 'List the clusters that host a topic',
   options: { topic: topicOption },
-  run: ({ topic }, session) => clustersOf(session, topic),
+  async run({ topic }, session) {
+    const clusters = await clustersOf(session, topic);
+    warnOfStopped(session, await findListedScope(session, {}, topic));
+    return clusters;
+  },
 });
 
 async function trafficOf(session: Session, topic: string) {

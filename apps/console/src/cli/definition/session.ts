@@ -8,7 +8,11 @@ import {
   type Credentials,
   isInvalidInput,
   isNoPermission,
+  type ResultNotice,
+  type WithNotices,
 } from 'rocketmq-core/client';
+import type { Problem } from '../../api/index.js';
+import { problemOf, problemOfNotice } from '../../server/api-error.js';
 import type { Output } from '../output/output.js';
 import { messageOf } from './errors.js';
 
@@ -21,6 +25,8 @@ export class Session {
   readonly admin: AdminClient;
   private readonly clients: ClientInstance[] = [];
   private readonly failures = new Set<string>();
+  /** What the result lacks, by the text that was printed for it. */
+  private readonly gaps = new Map<string, Problem>();
 
   /** @param signal aborted at Ctrl-C @throws InvalidInput */
   constructor(
@@ -31,13 +37,22 @@ export class Session {
   ) {
     // Of the client's log, an operator needs only the warnings about incomplete results.
     this.client = this.createClient({
-      logger: { log: (_, text, fields) => void (fields?.absentBroker !== undefined && output.note(text)) },
+      logger: {
+        log: (_, message, { absentBroker } = {}) => {
+          if (typeof absentBroker === 'string') this.notice({ kind: 'stopped', source: absentBroker, message });
+        },
+      },
     });
     this.admin = this.client.admin();
   }
 
   get hasFailures(): boolean {
     return this.failures.size > 0;
+  }
+
+  /** Why the result is incomplete, in the form of the console's API. */
+  get problems(): readonly Problem[] {
+    return [...this.gaps.values()];
   }
 
   get credentials(): Credentials | undefined {
@@ -62,14 +77,33 @@ export class Session {
     const text = `${subject === undefined ? '' : `${subject}: `}${messageOf(error)}${this.hintFor(error)}`;
     if (!this.failures.has(text) && !this.signal.aborted) this.output.note(text);
     this.failures.add(text);
+    this.gaps.set(text, { ...problemOf(subject ?? 'cluster', error), message: messageOf(error) });
+  }
+
+  /** Says that the result is incomplete or uncertain, once for each text. The exit code stays as it is. */
+  notice(notice: ResultNotice): void {
+    this.addGap(problemOfNotice(notice));
+  }
+
+  /** As `notice`, for a part of the result that an error has cost, and without which the command still succeeds. */
+  omit(error: unknown, source: string, message: string): void {
+    this.addGap({ ...problemOf(source, error), message });
+  }
+
+  /** Reports the notices of a result. */
+  noted<T extends WithNotices>(result: T): T {
+    for (const notice of result.notices ?? []) this.notice(notice);
+    return result;
   }
 
   forgetFailures(): void {
     this.failures.clear();
+    this.gaps.clear();
   }
 
-  /** Reports the brokers that did not answer. @returns the answers of the others */
-  itemsOf<T>({ items, failures }: ClusterResult<T>): readonly T[] {
+  /** Reports the notices and the brokers that did not answer. @returns the answers of the others */
+  itemsOf<T>(result: ClusterResult<T>): readonly T[] {
+    const { items, failures } = this.noted(result);
     for (const { brokerName, error } of failures) this.fail(error, brokerName);
     return items;
   }
@@ -101,6 +135,11 @@ export class Session {
   async close(): Promise<void> {
     this.output.endProgress();
     await Promise.all(this.clients.map((client) => client.shutdown(this.signal.aborted ? 0 : SHUTDOWN_MS)));
+  }
+
+  private addGap(problem: Problem): void {
+    if (!this.gaps.has(problem.message)) this.output.note(problem.message);
+    this.gaps.set(problem.message, problem);
   }
 
   /** Brokers use one response code for access control, for a closed topic and for a setting that they refuse to change. */

@@ -1,8 +1,9 @@
 import { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
 import { Presets, SingleBar } from 'cli-progress';
+import type { Problem } from '../../api/index.js';
 import { printable, printableJson } from './printable.js';
-import { type Report, reportLine, reportLines } from './report.js';
+import { LargeList, type Report, reportLine, reportLines } from './report.js';
 
 /** A terminal, a pipe or a file. */
 export type Sink = Writable & { readonly isTTY?: boolean; readonly columns?: number };
@@ -23,11 +24,21 @@ export class Output {
     return this.stdout.isTTY === true && !this.isJson;
   }
 
-  /** Prints the only result of a command. */
-  print(report: Report): Promise<void> {
-    const lines = this.isJson ? [printableJson(report, 2)] : this.linesOf(report);
-    if (lines.length === 0) this.note('no results');
-    return this.write(lines);
+  /** Prints the only result of a command. In JSON, an object gains the field `problems` if there are any. */
+  async print(report: Report, problems: readonly Problem[] = []): Promise<void> {
+    const hasFields = this.isJson && problems.length > 0 && !(Symbol.iterator in report || report instanceof LargeList);
+    if (report instanceof LargeList) await this.printLarge(report);
+    else {
+      const lines = this.isJson ? [printableJson(hasFields ? { problems, ...report } : report, 2)] : this.linesOf(report);
+      if (lines.length === 0) this.note('no results');
+      await this.write(lines);
+    }
+    if (!hasFields) this.printProblems(problems);
+  }
+
+  /** A list or a series has no place for the field `problems`, so a script gets it as a line of JSON on stderr. */
+  printProblems(problems: readonly Problem[]): void {
+    if (this.isJson && problems.length > 0) this.stderr.write(`${printableJson({ problems })}\n`);
   }
 
   /** Prints one of many results: a line of JSON, a line with some fields, or a paragraph. */
@@ -67,6 +78,16 @@ export class Output {
     return new Promise((resolve, reject) => {
       this.stdout.write(lines.map((line) => `${line}\n`).join(''), (error) => (error ? reject(error) : resolve()));
     });
+  }
+
+  private async printLarge({ length, records }: LargeList): Promise<void> {
+    let count = 0;
+    for (const record of records) {
+      const [isFirst, isLast] = [count === 0, ++count === length];
+      if (!this.isJson) await this.write([...(isFirst ? [] : ['']), ...this.linesOf(record)]);
+      // A list of one record has the indentation of the whole list. Its first and last lines are the brackets.
+      else await this.write([printableJson([record], 2).slice(isFirst ? 0 : 2, -2) + (isLast ? '\n]' : ',')]);
+    }
   }
 
   /** Node makes stdout a socket for terminals and pipes, and a plain Writable for files. */

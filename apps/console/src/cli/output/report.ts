@@ -7,6 +7,21 @@ import { padded, tableLines, widest } from './table.js';
  */
 export type Report = object;
 
+/** A list of nested records that are too large to be in memory together. Each is created when it is printed, and the output is that of an array. */
+export class LargeList {
+  private constructor(
+    readonly length: number,
+    readonly records: Iterable<object>,
+  ) {}
+
+  static of<T>(items: readonly T[], recordOf: (item: T) => object): Report {
+    function* records() {
+      for (const item of items) yield recordOf(item);
+    }
+    return items.length === 0 ? [] : new LargeList(items.length, records());
+  }
+}
+
 const INDENT = '  ';
 const DECIMALS_MAX = 4;
 

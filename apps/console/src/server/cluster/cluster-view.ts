@@ -9,6 +9,9 @@ import { Survey } from './survey.js';
 
 const REQUESTS_MAX = 128;
 
+/** Undefined if a group's only members may be connected to a broker that has not responded. */
+export type MemberCount = number | 'denied' | undefined;
+
 const isPartial = (result: unknown): result is PartialResult => typeof result === 'object' && result !== null && 'problems' in result;
 
 /** The cluster as one user sees it. Everything that the console keeps about a cluster lives in a view, so no data passes from one user to another. */
@@ -18,7 +21,7 @@ export class ClusterView {
   readonly cache: ReadCache;
   readonly brokers: BrokerMonitor;
   readonly lags: LagMonitor;
-  readonly memberCounts: Survey<number | undefined>;
+  readonly memberCounts: Survey<MemberCount>;
   readonly reportedProblems: Survey<readonly ReportedProblem[]>;
   readonly resends: ResendJobs;
   private started: Promise<void> | undefined;
@@ -39,8 +42,8 @@ export class ClusterView {
     this.resends = new ResendJobs(this.client, clock, () => this.cache.clear());
   }
 
-  /** Runs a request of a viewer. */
-  async run<T>(request: () => T | Promise<T>): Promise<T> {
+  /** Runs a request of a viewer. @param readsBrokers false for a result that a stopped broker cannot affect */
+  async run<T>(request: () => T | Promise<T>, readsBrokers = true): Promise<T> {
     if (this.requests >= REQUESTS_MAX)
       throw new ApiError(
         'too-many-requests',
@@ -49,7 +52,8 @@ export class ClusterView {
     this.requests += 1;
     try {
       await this.start();
-      return await this.withDepartedSets(await request());
+      const result = await request();
+      return readsBrokers ? await this.withDepartedSets(result) : result;
     } catch (error) {
       // A connection error does not say which kind of server is away. This call throws when it is the name server.
       if (failureOf(error).code === 'broker-unreachable') await this.brokers.registered();

@@ -48,7 +48,7 @@ export async function consumerFailures(view: ClusterView): Promise<ReadonlyMap<s
   const groups = await liveFirst(view, byLag, ASKED_GROUPS_MAX);
   const counts = groups.length > 2 * ASKED_GROUPS_MAX ? await memberCounts(view) : undefined;
   // The first groups are asked whatever their count, which may be outdated or unknown.
-  const surveyed = groups.filter(({ group }, index) => index < 2 * ASKED_GROUPS_MAX || (counts?.get(group) ?? 0) > 0);
+  const surveyed = groups.filter(({ group }, index) => index < 2 * ASKED_GROUPS_MAX || Number(counts?.get(group)) > 0);
   const askActive = async () => {
     const byGroup = new Map<string, Reported>();
     const chosen = groups.filter(isActive).slice(0, ASKED_GROUPS_MAX);

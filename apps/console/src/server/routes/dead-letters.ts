@@ -1,7 +1,7 @@
 import type { DeadLetter } from 'rocketmq-core/client';
 import { DLQ_PREFIX } from 'rocketmq-core/protocol';
 import type { DeadLetterRow, ParsedInput } from '../../api/index.js';
-import { problemsOf } from '../api-error.js';
+import { problemsOf, truncation } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { letterMatcher, patternOf } from '../cluster/letter-filter.js';
 import { ttlBySize } from '../cluster/read-cache.js';
@@ -31,12 +31,14 @@ const search = ({ client }: ClusterView, { group, state, limit, cursor, ...filte
   client.deadLetters().browse(group, { state, limit, cursor, begin: filter.begin, end: filter.end, select: letterMatcher(filter) });
 
 export async function letterCounts(view: ClusterView) {
-  const groups = (await allTopics(view)).filter(({ kind }) => kind === 'dead-letter').map(({ topic }) => topic.slice(DLQ_PREFIX.length));
-  return view.cache.read(
+  const listed = await allTopics(view);
+  const groups = listed.topics.filter(({ kind }) => kind === 'dead-letter').map(({ topic }) => topic.slice(DLQ_PREFIX.length));
+  const counts = await view.cache.read(
     'dead letters',
     () => view.client.deadLetters().counts({ groups }),
     ({ items }) => ttlBySize(items.length, TTL_MS_PER_GROUP),
   );
+  return { ...counts, failures: [...listed.failures, ...counts.failures] };
 }
 
 const changeState =
@@ -59,7 +61,9 @@ export const deadLetterHandlers = {
     for (const pattern of page.items.flatMap(({ reason }) => (reason ? patternOf(reason) : [])))
       counts.set(pattern, (counts.get(pattern) ?? 0) + 1);
     const reasons = [...counts].map(([pattern, count]) => ({ pattern, count })).sort((a, b) => b.count - a.count);
-    return { reasons, scanned: page.scanned, truncated: page.ended !== 'all', problems: problemsOf(page) };
+    const truncated = page.ended !== 'all';
+    const cut = truncation(truncated, group, `only the newest ${page.scanned} dead letters were counted`);
+    return { reasons, scanned: page.scanned, truncated, problems: [...problemsOf(page), ...cut] };
   },
 
   'POST dead-letters/dismiss': changeState('dismiss'),

@@ -1,5 +1,5 @@
 import type { FailingGroup } from '../../api/index.js';
-import { problemsOf } from '../api-error.js';
+import { problemsOf, truncation } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { ttlBySize } from '../cluster/read-cache.js';
 import { abandonedTransactions } from './abandoned-transactions.js';
@@ -15,6 +15,8 @@ const ROWS_MAX = 500;
 const EXPLAINED_GROUPS_MAX = 10;
 const REASON_TTL_MS = 15_000;
 const TTL_MS_PER_TRANSACTION = 100;
+
+const retriesCut = (isCut: boolean) => truncation(isCut, 'retries', 'only the newest retries were read');
 
 /** Such a group has no count, but a whole queue waits for each of its failures. */
 const isBlocked = ({ inConsumers }: FailingGroup): boolean => inConsumers?.isOrderly === true;
@@ -65,7 +67,7 @@ export const failureHandlers = {
       groups: await Promise.all((await liveFirst(view, failing, EXPLAINED_GROUPS_MAX)).map(explained)),
       reported: merged([...reported.values()].flatMap(({ problems }) => problems).concat(abandoned)),
       truncated: retries.truncated,
-      problems: [...retries.problems, ...problemsOf(letters)],
+      problems: [...retries.problems, ...problemsOf(letters), ...retriesCut(retries.truncated)],
     };
   },
 
@@ -74,10 +76,7 @@ export const failureHandlers = {
     const ofGroup = rows.filter((row) => group === undefined || row.group === group);
     const counted = group === undefined ? [...counts.values()].reduce((sum, count) => sum + count, 0) : (counts.get(group) ?? 0);
     const messages = ofGroup.filter((row) => topic === undefined || row.topic === topic);
-    return {
-      messages: messages.slice(0, ROWS_MAX),
-      truncated: truncated || counted > ofGroup.length || messages.length > ROWS_MAX,
-      problems,
-    };
+    const isCut = truncated || counted > ofGroup.length || messages.length > ROWS_MAX;
+    return { messages: messages.slice(0, ROWS_MAX), truncated: isCut, problems: [...problems, ...retriesCut(isCut)] };
   },
 } satisfies Partial<Handlers>;

@@ -1,6 +1,6 @@
 import type { ClusterResult, GroupSummary } from 'rocketmq-core/client';
 import { failureOf } from '../api-error.js';
-import type { ClusterView } from '../cluster/cluster-view.js';
+import type { ClusterView, MemberCount } from '../cluster/cluster-view.js';
 import { TTL_MS_PER_GROUP } from '../cluster/lag-monitor.js';
 import { ttlBySize } from '../cluster/read-cache.js';
 
@@ -23,7 +23,6 @@ export async function askEach<T>(groups: readonly T[], ask: (group: T) => Promis
   await Promise.all(Array.from({ length: GROUPS_AT_ONCE }, work));
 }
 
-/** @returns a function whose result is undefined if a group's only members may be connected to a broker that has not responded */
 function memberCounter({ admin }: ClusterView, brokers: readonly { readonly address: string }[]) {
   // A broker that does not respond would make each further group wait for a timeout.
   const failed = new Set<string>();
@@ -32,19 +31,21 @@ function memberCounter({ admin }: ClusterView, brokers: readonly { readonly addr
     try {
       return (await admin.groups.connections(group, address))?.connectionSet.map(({ clientId }) => clientId) ?? [];
     } catch (error) {
-      if (failureOf(error).code !== 'no-permission') failed.add(address);
+      if (failureOf(error).code === 'no-permission') return 'denied';
+      failed.add(address);
       return undefined;
     }
   };
-  return async (group: string): Promise<number | undefined> => {
+  return async (group: string): Promise<MemberCount> => {
     const lists = await Promise.all(brokers.map(({ address }) => clientIdsAt(address, group)));
-    const { size } = new Set(lists.flatMap((clientIds) => clientIds ?? []));
+    const { size } = new Set(lists.flatMap((clientIds) => (Array.isArray(clientIds) ? clientIds : [])));
+    if (size === 0 && lists.includes('denied')) return 'denied';
     return size === 0 && lists.includes(undefined) ? undefined : size;
   };
 }
 
 /** By group, as far as they are known. Counting takes a request for each group and broker. */
-export function memberCounts(view: ClusterView): Promise<ReadonlyMap<string, number | undefined>> {
+export function memberCounts(view: ClusterView): Promise<ReadonlyMap<string, MemberCount>> {
   return view.memberCounts.read(async (note) => {
     const [configs, lags, brokers] = await Promise.all([groupConfigs(view), view.lags.current(), view.brokers.onePerSet()]);
     const lagOf = new Map(lags.items.map(({ group, lag }) => [group, lag]));
@@ -68,7 +69,7 @@ export async function liveFirst<T extends { readonly group: string }>(
   const counts = await memberCounts(view);
   const rankOf = ({ group }: T) => {
     const count = counts.get(group);
-    if (count === undefined) return 1;
+    if (typeof count !== 'number') return 1;
     return count > 0 ? 0 : 2;
   };
   return rows.toSorted((a, b) => rankOf(a) - rankOf(b));

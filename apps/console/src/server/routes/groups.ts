@@ -27,6 +27,11 @@ const withoutMaster = (source: string): Problem => ({
   code: 'broker-unreachable',
   message: `the master of ${source} is down, so the change cannot be applied to that replica set`,
 });
+const membersDenied: Problem = {
+  source: 'groups',
+  code: 'no-permission',
+  message: 'the consumers of the groups that you may not read were not counted',
+};
 const withoutRetries = (subscriptions: readonly MemberSubscription[]) => subscriptions.filter(({ topic }) => !isRetryTopic(topic));
 
 /** Such a group only stores the states of dead letters. Release 0.2.0 made a second one for resends with a filter. */
@@ -56,10 +61,11 @@ async function listGroups(view: ClusterView): Promise<GroupList> {
   });
   rows.sort((a, b) => b.lag - a.lag);
   const members = await memberCounts(view);
+  const counts = rows.map(({ group, system }) => (system ? undefined : members.get(group)));
   return {
     at: lags.at,
-    groups: rows.map((row) => ({ ...row, members: row.system ? undefined : members.get(row.group) })),
-    problems: problemsOf(configs, lags),
+    groups: rows.map((row, index) => ({ ...row, members: counts[index] === 'denied' ? undefined : counts[index] })),
+    problems: [...problemsOf(configs, lags), ...(counts.includes('denied') ? [membersDenied] : [])],
   };
 }
 

@@ -1,4 +1,5 @@
 import type { MessagePage as FoundPage, ReceivedMessage } from 'rocketmq-core/client';
+import { PropertyName, SCHEDULE_TOPIC, TIMER_TOPIC } from 'rocketmq-core/protocol';
 import type { MessagePage, MessageRow } from '../../api/index.js';
 import { problemsOf } from '../api-error.js';
 
@@ -27,4 +28,11 @@ export function messageRow(message: ReceivedMessage): MessageRow {
 
 export function pageOf<T, Row>(found: Found<T>, rowOf: (item: T) => Row): MessagePage<Row> {
   return { messages: found.items.map(rowOf), scanned: found.scanned, next: found.cursor, problems: problemsOf(found) };
+}
+
+/** @returns undefined unless the message is stored in one of the topics in which brokers keep delayed messages */
+export function delayOf({ queue, properties }: ReceivedMessage): { readonly topic: string; readonly dueAt?: number } | undefined {
+  const topic = properties.get(PropertyName.REAL_TOPIC);
+  if (topic === undefined || ![SCHEDULE_TOPIC, TIMER_TOPIC].includes(queue.topic)) return undefined;
+  return { topic, dueAt: Number(properties.get(PropertyName.TIMER_OUT_MS)) || undefined };
 }

@@ -1,20 +1,22 @@
 import {
   type ClusterResult,
+  isNoPermission,
   type MessageConsumption,
   messageTest,
   type MessageQueue,
   type MessageTrace,
   type ReceivedMessage,
   shardingKeyOf,
+  type WithNotices,
 } from 'rocketmq-core/client';
 import { DLQ_PREFIX, dlqTopic, isDlqTopic, PropertyName } from 'rocketmq-core/protocol';
-import type { Consumption, MessageFailure, MessagePlace, ParsedInput, Problem, TraceStep } from '../../api/index.js';
-import { ApiError, problemOf } from '../api-error.js';
+import type { Consumption, FoundRow, MessageFailure, MessagePlace, ParsedInput, Problem, TraceStep } from '../../api/index.js';
+import { ApiError, noticedProblems, problemOf, problemsOf, truncation } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { withClient } from '../cluster/with-client.js';
 import { exportCsv, messageColumns } from './csv-export.js';
 import type { Handlers } from './handlers.js';
-import { type Found, messageRow, pageOf } from './message-rows.js';
+import { delayOf, type Found, messageRow, pageOf } from './message-rows.js';
 import { retryOf } from './retries.js';
 import { readStory } from './story.js';
 import { allTopics, requireTopic } from './topics.js';
@@ -29,20 +31,32 @@ async function search(
   { topic, id, limit, cursor, ...filter }: ParsedInput<'GET messages'>,
 ): Promise<Found<ReceivedMessage>> {
   const { messages } = view.admin;
-  const onlyPage = ({ items, failures }: ClusterResult<ReceivedMessage>) => ({
+  const onlyPage = ({ items, ...rest }: ClusterResult<ReceivedMessage>) => ({
+    ...rest,
     items: items.filter(messageTest(filter)),
-    failures,
     scanned: items.length,
     cursor: undefined,
   });
   await requireTopic(view, topic);
-  if (id !== undefined) return onlyPage(await messages.byId(id, { topic }));
-  if (filter.key !== undefined && cursor === undefined) {
-    const indexed = await messages.byKey(topic, filter.key, { begin: filter.begin, end: filter.end, limit: INDEX_RESULTS_MAX });
-    // The index has no paging, so a frequent key needs the scan.
-    if (indexed.items.length < INDEX_RESULTS_MAX && indexed.items.length <= limit) return onlyPage(indexed);
-  }
-  return messages.browse(topic, { ...filter, limit, cursor });
+  if (id !== undefined) return onlyPage(await messages.byId(id, { topic, lazyBodies: true }));
+  if (filter.key === undefined || cursor !== undefined) return messages.browse(topic, { ...filter, limit, cursor });
+  const indexed = await messages.byKey(topic, filter.key, {
+    begin: filter.begin,
+    end: filter.end,
+    limit: INDEX_RESULTS_MAX,
+    lazyBodies: true,
+  });
+  if (indexed.items.length <= limit && !indexed.notices?.some(({ kind }) => kind === 'truncated')) return onlyPage(indexed);
+  // The index has no paging, so frequent or large matches need the scan. It starts at the newest of them.
+  const end = (indexed.failures.length === 0 ? indexed.items[0]?.storeTimestamp : undefined) ?? filter.end;
+  const page = await messages.browse(topic, { ...filter, end, limit });
+  // A user may be allowed to query the index, but not to read the queues.
+  return page.items.length === 0 && page.failures.some(({ error }) => isNoPermission(error)) ? onlyPage(indexed) : page;
+}
+
+function foundRow(message: ReceivedMessage): FoundRow {
+  const delay = delayOf(message);
+  return { ...messageRow(message), ...(delay && { topic: delay.topic, delay: { dueAt: delay.dueAt } }) };
 }
 
 async function messageAt({ admin }: ClusterView, { queueOffset, ...queue }: MessagePlace): Promise<ReceivedMessage> {
@@ -62,7 +76,7 @@ async function failureIn({ client }: ClusterView, message: ReceivedMessage): Pro
 }
 
 async function newestLetter(view: ClusterView, group: string, messageId: string): Promise<Consumption['letter']> {
-  const [message] = (await view.admin.messages.byId(messageId, { topic: dlqTopic(group) })).items;
+  const [message] = (await view.admin.messages.byId(messageId, { topic: dlqTopic(group), lazyBodies: true })).items;
   if (message === undefined) return undefined;
   // A user may be allowed to find the letter but not to read it.
   const failure = await failureIn(view, message).catch(() => undefined);
@@ -118,10 +132,17 @@ export const messageHandlers = {
     ),
 
   async 'GET messages/find'({ idOrKey }, view) {
-    const topics = (await allTopics(view)).filter(({ kind }) => kind === 'normal' || kind === 'dead-letter').map(({ topic }) => topic);
-    const found = await view.admin.messages.find(idOrKey, topics.slice(0, SEARCHED_TOPICS_MAX));
-    const page = pageOf({ ...found, scanned: found.items.length, cursor: undefined }, messageRow);
-    return { ...page, skippedTopics: Math.max(0, topics.length - SEARCHED_TOPICS_MAX) };
+    const listed = await allTopics(view);
+    const topics = listed.topics.filter(({ kind }) => kind === 'normal' || kind === 'dead-letter').map(({ topic }) => topic);
+    const found = await view.admin.messages.find(idOrKey, topics.slice(0, SEARCHED_TOPICS_MAX), { withDelayed: true, lazyBodies: true });
+    const skippedTopics = Math.max(0, topics.length - SEARCHED_TOPICS_MAX);
+    const skipped = truncation(skippedTopics > 0, 'topics', `${skippedTopics} topics were not searched: to search one of them, select it`);
+    return {
+      messages: found.items.map(foundRow),
+      scanned: found.items.length,
+      skippedTopics,
+      problems: [...problemsOf(listed, found), ...skipped],
+    };
   },
 
   'GET story': (query, { client }) => readStory(client, query),
@@ -144,13 +165,17 @@ export const messageHandlers = {
   async 'GET message/track'(place, view) {
     const message = await messageAt(view, place);
     const problems: Problem[] = [];
+    const noted = <T extends WithNotices>(result: T) => {
+      problems.push(...noticedProblems(result));
+      return result;
+    };
     const missing = (source: string) => (error: unknown) => {
       problems.push(problemOf(source, error));
       return [];
     };
     const [groups, trace] = await Promise.all([
-      view.admin.messages.consumption(message).catch(missing(place.brokerName)),
-      view.admin.traces.ofMessage(message.messageId).catch(missing('trace')),
+      view.admin.messages.consumption(message).then(noted, missing(place.brokerName)),
+      view.admin.traces.ofMessage(message.messageId).then(noted, missing('trace')),
     ]);
     return {
       groups: await Promise.all(groups.map((one) => consumptionOf(view, message.messageId, one))),

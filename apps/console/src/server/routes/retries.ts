@@ -84,7 +84,7 @@ async function queuedRetries({ admin }: ClusterView, group: string, { queue, off
   let readTo = 0;
   for (const offset of wanted) {
     if (offset < readTo) continue;
-    const { messages, nextOffset } = await admin.messages.read(queue, offset);
+    const { messages, nextOffset } = await admin.messages.read(queue, offset, { lazyBodies: true });
     rows.push(...messages.filter(({ queueOffset }) => wanted.has(queueOffset)).map(rowOf));
     if (nextOffset <= offset) break;
     readTo = nextOffset;

@@ -30,14 +30,14 @@ export class StoryEffects {
   }
 
   private async byRoot(topic: string, root: string): Promise<number> {
-    const found = await this.lookups.attempt(topic, () => this.lookups.admin.messages.byRoot(topic, root));
+    const found = await this.lookups.attempt(topic, () => this.lookups.admin.messages.byRoot(topic, root, { lazyBodies: true }));
     this.add(this.lookups.itemsOf(found, topic));
     // A topic that cannot be read has been reported, and is not tried in other ways.
     return found?.completeSince ?? 0;
   }
 
   private async byKey(topic: string, key: string): Promise<void> {
-    this.add(await this.lookups.items(topic, () => this.lookups.admin.messages.byKey(topic, key)));
+    this.add(await this.lookups.items(topic, () => this.lookups.admin.messages.byKey(topic, key, { lazyBodies: true })));
   }
 
   private add(messages: readonly ReceivedMessage[]): void {

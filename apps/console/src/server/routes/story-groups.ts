@@ -34,6 +34,7 @@ export class StoryGroups {
     const { lookups } = this;
     const { messageId, queue } = message;
     const all = await lookups.attempt(topic, () => lookups.admin.messages.consumption({ ...message, queue: { ...queue, topic } }));
+    lookups.note(all ?? {});
     const known = all?.filter((one) => queue.topic === topic || hasFailed(one));
     return (
       known &&

@@ -1,7 +1,7 @@
-import type { AdminClient, ClientInstance, ClusterResult, ReceivedMessage } from 'rocketmq-core/client';
+import type { AdminClient, ClientInstance, ClusterResult, ReceivedMessage, WithNotices } from 'rocketmq-core/client';
 import { SCHEDULE_TOPIC, TIMER_TOPIC } from 'rocketmq-core/protocol';
 import type { Problem } from '../../api/index.js';
-import { problemOf } from '../api-error.js';
+import { noticedProblems, problemOf } from '../api-error.js';
 
 const LOOKUPS_MAX = 20_000;
 const DURATION_MAX_MS = 45_000;
@@ -29,6 +29,8 @@ export class StoryLookups {
   readonly admin: AdminClient;
   readonly problems = new Map<string, Problem>();
   isTruncated = false;
+  /** What the searches have left out, by source. Unlike `problems`, these lookups have not failed. */
+  readonly notices = new Map<string, Problem>();
   private count = 0;
   private readonly deadlineMs = performance.now() + DURATION_MAX_MS;
 
@@ -64,9 +66,17 @@ export class StoryLookups {
     return result?.items ?? [];
   }
 
+  note(result: WithNotices): void {
+    for (const problem of noticedProblems(result)) {
+      if (problem.code === 'truncated' && problem.source === 'messages') this.isTruncated = true;
+      // A group whose failures cannot be read has the state `unknown`.
+      else if (problem.code !== 'assumed') this.notices.set(problem.source, problem);
+    }
+  }
+
   /** Returns the stored copies of a message in the topics, oldest first. */
   async copies(id: string, topics: readonly string[]): Promise<ReceivedMessage[]> {
-    const found = await inBatches(topics, (topic) => this.items(topic, () => this.admin.messages.byId(id, { topic })));
+    const found = await inBatches(topics, (topic) => this.items(topic, () => this.admin.messages.byId(id, { topic, lazyBodies: true })));
     return found
       .flat()
       .filter(({ queue }) => topics.includes(queue.topic))

@@ -82,7 +82,7 @@ export class StoryWindows {
     let offset: number = window.nextOffset ?? (await admin.offsets.search(queue, Math.max(0, window.from)));
     for (let reads = 0; reads < READS_PER_WINDOW && offset < maxOffset && this.hasBudget(); reads++) {
       this.reads += 1;
-      const { messages, nextOffset } = await admin.messages.read(queue, offset);
+      const { messages, nextOffset } = await admin.messages.read(queue, offset, { lazyBodies: true });
       for (const { storeSize, body } of messages) this.bytes += Math.max(storeSize, body.length);
       found.push(...messages);
       offset = nextOffset;

@@ -1,6 +1,7 @@
 import type { ClientInstance, ReceivedMessage, TopicSummary } from 'rocketmq-core/client';
 import { PropertyName, TIMER_TOPIC } from 'rocketmq-core/protocol';
-import type { ParsedInput, Story, StoryMessage } from '../../api/index.js';
+import type { ParsedInput, Problem, Story, StoryMessage } from '../../api/index.js';
+import { truncation } from '../api-error.js';
 import { messageRow } from './message-rows.js';
 import { causeOf, rootOf, StoryEffects, withPreviewOnly } from './story-effects.js';
 import { StoryGroups } from './story-groups.js';
@@ -11,6 +12,7 @@ const MESSAGES_MAX = 100;
 /** As Java: MessageStoreConfig.maxMsgsNumBatch. */
 const MATCHES_MAX = 64;
 const TOPICS_MAX = 2000;
+const TRUNCATED = 'the search has reached its limit; search for the id of a message to follow its branch';
 
 interface Entry extends Pick<StoryMessage, 'topic' | 'absence' | 'dueAt' | 'groups'> {
   readonly message: ReceivedMessage;
@@ -69,8 +71,15 @@ class StorySearch {
       messages: this.tree(),
       truncated: lookups.isTruncated,
       unsearched: this.windows.unsearched,
-      problems: [...lookups.problems.values()],
+      problems: [...this.problems(), ...truncation(lookups.isTruncated, 'story', TRUNCATED)],
     };
+  }
+
+  /** Once the story names a topic that the user may not read, a count of such topics adds nothing. */
+  private problems(): Problem[] {
+    const { problems, notices } = this.lookups;
+    const namesDenied = this.searchedTopics.some((topic) => problems.get(topic)?.code === 'no-permission');
+    return [...problems.values(), ...[...notices.values()].filter(({ source }) => !namesDenied || source !== 'topics')];
   }
 
   /** The delay topics are searched separately, because the many retries in them could crowd out the other matches. */
@@ -79,9 +88,10 @@ class StorySearch {
     const matches: ReceivedMessage[] = [];
     for (const isDelay of [false, true]) {
       const topics = this.searchedTopics.filter((topic) => delayTopics.includes(topic) === isDelay);
-      const found = lookups.itemsOf(await lookups.admin.messages.find(idOrKey, topics, { limit: MATCHES_MAX }));
-      if (found.length >= MATCHES_MAX) lookups.isTruncated = true;
-      matches.push(...found.map(withPreviewOnly));
+      const found = await lookups.admin.messages.find(idOrKey, topics, { limit: MATCHES_MAX, lazyBodies: true });
+      // The windows report the delay topics that the user may not read.
+      lookups.note({ notices: found.notices?.filter(({ kind }) => !isDelay || kind !== 'denied') });
+      matches.push(...lookups.itemsOf(found).map(withPreviewOnly));
     }
     return matches.sort(oldestFirst);
   }
@@ -99,7 +109,8 @@ class StorySearch {
     for (const id of [...this.entries.values()].flatMap(({ message }) => [causeOf(message), rootOf(message)])) {
       if (id === undefined || this.entries.has(id) || this.requestedCauses.has(id)) continue;
       this.requestedCauses.add(id);
-      const find = () => lookups.items(id, () => lookups.admin.messages.find(id, searchedTopics), searchedTopics.length);
+      const find = () =>
+        lookups.items(id, () => lookups.admin.messages.find(id, searchedTopics, { lazyBodies: true }), searchedTopics.length);
       const cause = this.effects.candidates.get(id) ?? (await find()).find(({ messageId }) => messageId === id);
       if (cause !== undefined) return cause;
     }

@@ -1,4 +1,4 @@
-import { acrossBrokers, type BrokerNode, isOperationFailed, sleep, SystemClock, topicKind } from 'rocketmq-core/client';
+import { acrossBrokers, type BrokerNode, type ClusterResult, isOperationFailed, sleep, SystemClock, topicKind } from 'rocketmq-core/client';
 import type { TopicKind, TopicOnBroker, TopicRow } from '../../api/index.js';
 import { ApiError, complete, problemsOf } from '../api-error.js';
 import { rounded } from '../cluster/broker-monitor.js';
@@ -24,22 +24,29 @@ async function kindOf({ brokers }: ClusterView, topic: string): Promise<TopicKin
   return topicKind(topic, await brokers.registered());
 }
 
-/** `topics.list` fails if it has to ask the brokers and one of them does not answer. The page then shows the topics of the others. */
-async function listTopics({ admin, brokers }: ClusterView): Promise<TopicRow[]> {
-  const nodes = await brokers.registered();
-  const names = await admin.topics.list().catch(async (error: unknown) => {
-    if (!isOperationFailed(error)) throw error;
-    const found = await admin.catalog.topics();
-    return (found.items.length > 0 ? found : complete(found)).items.map(({ topic }) => topic);
-  });
-  return names.toSorted().map((topic) => ({ topic, kind: topicKind(topic, nodes) }));
+interface TopicListing extends Pick<ClusterResult<unknown>, 'failures'> {
+  readonly topics: readonly TopicRow[];
 }
 
-export const allTopics = (view: ClusterView): Promise<TopicRow[]> =>
+/** `topics.list` fails if it has to ask the brokers and one of them does not answer. The page then shows the topics of the others. */
+async function listTopics({ admin, brokers }: ClusterView): Promise<TopicListing> {
+  const nodes = await brokers.registered();
+  const { items, failures } = await admin.topics.list().then(
+    (names) => ({ items: names, failures: [] }),
+    async (error: unknown) => {
+      if (!isOperationFailed(error)) throw error;
+      const found = await admin.catalog.topics();
+      return { ...found, items: (found.items.length > 0 ? found : complete(found)).items.map(({ topic }) => topic) };
+    },
+  );
+  return { topics: items.toSorted().map((topic) => ({ topic, kind: topicKind(topic, nodes) })), failures };
+}
+
+export const allTopics = (view: ClusterView): Promise<TopicListing> =>
   view.cache.read(
     'topics',
     () => listTopics(view),
-    ({ length }) => ttlBySize(length, TTL_MS_PER_TOPIC),
+    ({ topics }) => ttlBySize(topics.length, TTL_MS_PER_TOPIC),
   );
 
 /** @param names default: all @throws ApiError when one of them has no master */
@@ -82,7 +89,10 @@ function withReadQueues<S extends { readQueueNums?: number | undefined; writeQue
 }
 
 export const topicHandlers = {
-  'GET topics': async (_, view) => ({ topics: await allTopics(view), problems: [] }),
+  async 'GET topics'(_, view) {
+    const listed = await allTopics(view);
+    return { topics: listed.topics, problems: problemsOf(listed) };
+  },
 
   'GET topic': ({ topic }, view) =>
     view.cache.read(`topic ${topic}`, async () => {
@@ -121,7 +131,11 @@ export const topicHandlers = {
 
   async 'GET topic/producers'({ topic }, { admin, cache }) {
     const found = await cache.read(`producers ${topic}`, () => admin.members.producersOf(topic));
-    return { producers: found.items.map(({ language = '', ...producer }) => ({ ...producer, language })), problems: problemsOf(found) };
+    // The page does not show when a producer last sent, which is all that a notice can concern.
+    return {
+      producers: found.items.map(({ language = '', ...producer }) => ({ ...producer, language })),
+      problems: problemsOf({ failures: found.failures }),
+    };
   },
 
   async 'POST topic'({ brokerNames, messageType, ...settings }, view) {

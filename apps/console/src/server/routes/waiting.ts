@@ -1,6 +1,6 @@
-import type { OpenTransaction } from 'rocketmq-core/client';
+import type { MessagePage, OpenTransaction } from 'rocketmq-core/client';
 import type { TransactionRow } from '../../api/index.js';
-import { problemsOf } from '../api-error.js';
+import { problemsOf, truncation } from '../api-error.js';
 import { ttlBySize } from '../cluster/read-cache.js';
 import type { Handlers } from './handlers.js';
 import { messageRow } from './message-rows.js';
@@ -9,6 +9,11 @@ const ROWS_MAX = 500;
 const TTL_MS_PER_MESSAGE = 3;
 
 const ttlOf = ({ scanned }: { readonly scanned: number }) => ttlBySize(scanned, TTL_MS_PER_MESSAGE);
+
+function endOf(source: string, ...pages: readonly MessagePage<unknown>[]) {
+  const truncated = pages.some(({ ended }) => ended !== 'all');
+  return { truncated, problems: [...problemsOf(...pages), ...truncation(truncated, source, `only the newest ${source} were read`)] };
+}
 
 function transactionRow({ message, topic, producerGroup, checks }: OpenTransaction, givenUp: boolean): TransactionRow {
   return { ...messageRow(message), topic, producerGroup, checks, givenUp };
@@ -20,7 +25,7 @@ export const waitingHandlers = {
       const found = await admin.delayed.list({ ...query, limit: ROWS_MAX });
       const messages = found.items.map(({ message, topic, dueAt }) => ({ ...messageRow(message), topic, dueAt }));
       messages.sort((a, b) => a.dueAt - b.dueAt);
-      return { messages, scanned: found.scanned, truncated: found.ended !== 'all', problems: problemsOf(found) };
+      return { messages, scanned: found.scanned, ...endOf('delayed messages', found) };
     };
     return cache.read(`delayed ${query.topic ?? ''}`, load, ttlOf);
   },
@@ -35,8 +40,7 @@ export const waitingHandlers = {
       return {
         messages: [...open.items.map((one) => transactionRow(one, false)), ...givenUp.items.map((one) => transactionRow(one, true))],
         scanned: open.scanned + givenUp.scanned,
-        truncated: open.ended !== 'all' || givenUp.ended !== 'all',
-        problems: problemsOf(open, givenUp),
+        ...endOf('transactions', open, givenUp),
       };
     };
     return cache.read(`transactions ${query.topic ?? ''}`, load, ttlOf);

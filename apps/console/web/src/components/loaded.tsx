@@ -32,13 +32,13 @@ export function ErrorNotice({ error, children }: { error: Error; children?: Reac
 
 const maxProblems = 5;
 
-const isPartial = ({ problems = [] }: Partial<PartialResult>) => problems.length > 0;
+const isPartial = ({ problems = [] }: Partial<PartialResult>) => problems.some(({ code }) => code !== 'assumed');
 
 function Problems({ problems = [] }: Partial<PartialResult>) {
   const { t } = useI18n();
   if (problems.length === 0) return null;
   const lines = [...new Set(problems.map(({ source, code, message }) => `${source}: ${t.errors[code]} (${message})`))];
-  const isRefusal = problems.every(({ code }) => code === 'no-permission');
+  const isRefusal = problems.every(({ code }) => code === 'no-permission' || code === 'assumed');
   return (
     <Notice
       tone={isRefusal ? 'info' : 'warning'}

@@ -104,6 +104,8 @@ export const en = {
     'broker-unreachable': 'The broker is not responding',
     'outbox-unreachable': 'The outbox is not available',
     'shutting-down': 'The console is shutting down',
+    truncated: 'The search ended early',
+    assumed: 'A value had to be assumed',
     'console-unreachable': 'The console is not responding',
   },
   advice: {
@@ -241,7 +243,7 @@ export const en = {
     binary: (size: string) => `Binary, ${size}`,
     sendAgain: 'Send again',
     notFound: 'No message with this ID or key was found in the topics that you have access to.',
-    skippedTopics: (count: string) => `${count} topics were not searched. To search one of them, select it in the Topic field.`,
+    delayed: 'Delayed',
   },
   story,
   track: {
@@ -346,7 +348,7 @@ export const en = {
     noDelayed: 'No delayed messages are waiting for delivery.',
     transactions: 'Open transactions',
     noTransactions: 'No transactions are waiting to be committed or rolled back.',
-    truncated: 'This list may be incomplete',
+
     due: 'Due',
     remaining: 'Remaining',
     checks: 'Checks',

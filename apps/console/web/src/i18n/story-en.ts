@@ -10,8 +10,7 @@ export const story = {
   noGroups: 'No group has reported progress in this topic yet.',
   unknownGroups: 'Its groups could not be read.',
   allEffects: 'Show all its effects',
-  truncated: 'This story is cut off',
-  truncatedAdvice: 'The search has reached its limit. To follow one branch, open a message and show its story.',
+
   unsearched: 'Later effects may be missing',
   unsearchedAdvice: 'An effect with a different key can be missing from these topics. If a message was handled late, enter that time.',
   unsearchedTopic: (topic: string, time: string) => `The topic ${topic} was not read completely after ${time}.`,

@@ -12,8 +12,7 @@ export const story: typeof english = {
   noGroups: '还没有消费者组上报该主题的消费进度。',
   unknownGroups: '无法读取消费状态。',
   allEffects: '查看它的全部下游消息',
-  truncated: '链路已被截断',
-  truncatedAdvice: '本次查询已达到上限。如需跟踪某个分支，请打开其中的消息并查看它的链路。',
+
   unsearched: '较晚的下游消息可能缺失',
   unsearchedAdvice: '以下主题中，Key 不同的下游消息可能未被找到。如果某条消息较晚才被处理，请输入处理时间。',
   unsearchedTopic: (topic, time) => `主题 ${topic} 在 ${time} 之后的消息未被完整读取。`,

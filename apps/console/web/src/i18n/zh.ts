@@ -104,6 +104,8 @@ export const zh: typeof en = {
     'broker-unreachable': '无法连接 Broker',
     'outbox-unreachable': '无法访问本地消息表',
     'shutting-down': '控制台正在关闭',
+    truncated: '查询提前结束',
+    assumed: '部分数值为推测值',
     'console-unreachable': '无法连接控制台',
   },
   advice: {
@@ -237,7 +239,7 @@ export const zh: typeof en = {
     binary: (size) => `二进制，${size}`,
     sendAgain: '再次发送',
     notFound: '在你有权读取的主题中，没有消息带有此 ID 或 Key。',
-    skippedTopics: (count) => `有 ${count} 个主题未搜索，请选择主题后再查找。`,
+    delayed: '延迟中',
   },
   story,
   track: {
@@ -338,7 +340,7 @@ export const zh: typeof en = {
     noDelayed: '没有等待投递的延时消息。',
     transactions: '未决事务',
     noTransactions: '没有等待提交或回滚的事务。',
-    truncated: '可能还有未列出的消息',
+
     due: '投递时间',
     remaining: '剩余时间',
     checks: '回查次数',

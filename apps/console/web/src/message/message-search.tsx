@@ -80,7 +80,7 @@ export function MessageSearch({ route, source, filter, label, empty, columns, co
                 rows={messages}
                 columns={columns(messages)}
                 rowKey={messageKey}
-                empty={isFiltered(filter) ? t.common.noMatch : empty}
+                empty={query.hasNextPage ? t.common.unseen : isFiltered(filter) ? t.common.noMatch : empty}
               />
               <div className="panel-footer">
                 <span className="muted" role="status">

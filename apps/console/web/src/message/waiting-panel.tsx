@@ -3,7 +3,6 @@ import { timeWidth, useColumns } from '../components/columns.js';
 import { type Column, DataTable } from '../components/data-table.js';
 import { Panel } from '../components/layout.js';
 import { Loaded } from '../components/loaded.js';
-import { Badge } from '../components/status.js';
 import type { Input, MessageRow, RetryRow, WaitingList } from '../api/contract.js';
 import { useApi } from '../api/queries.js';
 import { useI18n } from '../i18n/index.js';
@@ -18,14 +17,9 @@ interface WaitingPanelProps<Row> {
 }
 
 export function WaitingPanel<Row extends MessageRow>({ query, isListed = () => true, ...table }: WaitingPanelProps<Row>) {
-  const { t } = useI18n();
   return (
-    <Panel title={table.label} actions={query.data?.truncated && <Badge tone="warning">{t.waiting.truncated}</Badge>}>
-      <Loaded query={query}>
-        {({ messages, truncated }) => (
-          <DataTable {...table} empty={truncated ? t.common.unseen : table.empty} rows={messages.filter(isListed)} rowKey={messageKey} />
-        )}
-      </Loaded>
+    <Panel title={table.label}>
+      <Loaded query={query}>{({ messages }) => <DataTable {...table} rows={messages.filter(isListed)} rowKey={messageKey} />}</Loaded>
     </Panel>
   );
 }

@@ -1,6 +1,7 @@
 import { type Clock, Cooldown, type Logger } from '../../runtime/index.js';
 import type { CallRefused } from '../errors.js';
 import { type BrokerScope, namesOf, REPEAT_THERE } from './broker-scope.js';
+import { stoppedNotice } from './notices.js';
 
 const QUIET_MS = 60_000;
 
@@ -16,7 +17,7 @@ export class AbsenceLog {
   read({ stopped }: BrokerScope): void {
     for (const absentBroker of namesOf(stopped)) {
       if (!this.warnings.tryStart(absentBroker)) continue;
-      this.parts.logger.log('warn', `broker ${absentBroker} is not running, so lists and counts do not include its data`, { absentBroker });
+      this.parts.logger.log('warn', stoppedNotice(absentBroker).message, { absentBroker });
     }
   }
 

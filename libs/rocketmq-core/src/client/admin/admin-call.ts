@@ -12,6 +12,7 @@ import {
 import type { Answer, CallOptions, NameServers } from '../../remoting/index.js';
 import type { Clock } from '../../runtime/index.js';
 import { CallRefused } from '../errors.js';
+import { topicName } from '../input-text.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import type { Namespace } from '../namespace/namespace.js';
 import { type QueuePage, type QueuePlace, readQueue } from '../reading/queue-reader.js';
@@ -19,7 +20,8 @@ import { TOOLS_GROUP } from '../reserved-names.js';
 import type { AbsenceLog } from './absence-log.js';
 import { type BrokerList, brokerListOf, completed } from './broker-list.js';
 import { type BrokerChoice, BrokerScope, namesOf, REPEAT, type ScopedBroker } from './broker-scope.js';
-import { unlessCallRefused } from './cluster-result.js';
+import { acrossBrokers, type ClusterResult, unlessCallRefused } from './cluster-result.js';
+import { noticesOf, stoppedNotice, type WithNotices } from './notices.js';
 
 /** Limits of each request that an administration call sends. */
 export interface AdminCallLimits {
@@ -155,14 +157,29 @@ export class AdminCall {
 
   /** One broker of each replica set, or of those that have a topic, for a listing. Warns of the sets that are stopped. */
   async brokers(limits: AdminCallLimits, topic?: string): Promise<readonly ScopedBroker[]> {
-    const scope = await this.scope({ topic }, limits, 'one name server');
-    this.parts.absences?.read(scope);
-    return scope.readers;
+    return (await this.listedScope(topic, limits)).readers;
+  }
+
+  /**
+   * Asks each of `brokers`, and adds a notice for each set that is stopped.
+   * @throws OperationFailed `unavailable` for a topic if no broker is registered at all
+   * @internal
+   */
+  async across<T>(
+    { topic, brokerName }: { readonly topic?: string | undefined; readonly brokerName?: string | undefined },
+    limits: AdminCallLimits,
+    ask: (broker: ScopedBroker) => Promise<readonly T[]>,
+  ): Promise<ClusterResult<T>> {
+    const { readers, stopped } = await this.listedScope(topic === undefined ? undefined : topicName('topic', topic), limits);
+    if (topic !== undefined && readers.length === 0) await this.assertBrokers(limits);
+    const isChosen = (broker: ScopedBroker) => broker.brokerName === (brokerName ?? broker.brokerName);
+    return { ...(await acrossBrokers(readers.filter(isChosen), ask)), ...noticesOf(namesOf(stopped.filter(isChosen)).map(stoppedNotice)) };
   }
 
   /** For a listing that comes from the name server, which leaves out what only stopped brokers have. @internal */
-  async warnOfStopped(limits: AdminCallLimits): Promise<void> {
-    await this.brokers(limits).catch(unlessCallRefused);
+  async warnOfStopped(limits: AdminCallLimits): Promise<WithNotices> {
+    const scope = await this.listedScope(undefined, limits).catch(unlessCallRefused);
+    return noticesOf(namesOf(scope?.stopped ?? []).map(stoppedNotice));
   }
 
   /** @internal */
@@ -237,6 +254,13 @@ export class AdminCall {
     const scope = await this.targetScope(target, limits, 'one name server');
     this.parts.absences?.read(scope);
     return scope.masters.map(({ address }) => address);
+  }
+
+  /** The scope of a listing. Warns of the sets that are stopped. @internal */
+  async listedScope(topic: string | undefined, limits: AdminCallLimits): Promise<BrokerScope> {
+    const scope = await this.scope({ topic }, limits, 'one name server');
+    this.parts.absences?.read(scope);
+    return scope;
   }
 
   private async brokerList(topic: string | undefined, limits: AdminCallLimits, sources: Sources): Promise<BrokerList> {

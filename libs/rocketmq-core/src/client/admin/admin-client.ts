@@ -62,14 +62,14 @@ export class AdminClient {
     this.figures = new FigureAdmin(call, this.topics);
     this.catalog = new CatalogAdmin(call, store, this);
     this.messages = new MessageAdmin(call, store, this);
-    this.members = new MemberAdmin(call, store, this);
+    this.members = new MemberAdmin(call, this);
     this.delayed = new DelayedAdmin(call, store, this.cluster);
     this.transactions = new TransactionAdmin(call, store, this.cluster);
     this.users = new UserAdmin(call);
     this.acls = new AclAdmin(call);
     this.backups = new BackupAdmin(call);
     this.metadata = new MetadataAdmin(call, (changes, limits) => this.procedures.keyMoves(changes, limits));
-    this.traces = new TraceAdmin(store, this.topics, parts.traceTopic);
+    this.traces = new TraceAdmin(call, store, parts.traceTopic);
     this.groupSnapshot = (options) => new GroupSnapshot({ call, store, groups: this.groups, cluster: this.cluster }, options);
     this.procedures = new Procedures({ ...this, clock: parts.clock }, () => brokerTools(parts, this));
   }

@@ -11,9 +11,11 @@ import {
   topicKind,
   type TopicKind,
 } from '../../protocol/index.js';
+import { topicName } from '../input-text.js';
 import { compareQueues } from '../message-queues.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
-import { acrossBrokers, type ClusterResult } from './cluster-result.js';
+import type { ScopedBroker } from './broker-scope.js';
+import { type ClusterResult } from './cluster-result.js';
 import type { GroupAdmin, GroupProgress } from './groups.js';
 import { groupedBy, sumOf } from './rows.js';
 import type { StoreReader, TopicQueue } from './store-reader.js';
@@ -58,10 +60,11 @@ export class CatalogAdmin {
 
   /** Takes one request for each 2,000 topics of a broker. */
   async topics(limits: AdminCallLimits = {}): Promise<ClusterResult<TopicSummary>> {
-    const sets = await this.call.brokers(limits);
-    const { items, failures } = await acrossBrokers(sets, async ({ brokerName, address }) =>
-      [...(await this.admin.topics.configs(address, limits)).values()].map((config) => ({ brokerName, config })),
-    );
+    const sets: ScopedBroker[] = [];
+    const { items, ...rest } = await this.call.across({}, limits, async (set) => {
+      sets.push(set);
+      return [...(await this.admin.topics.configs(set.address, limits)).values()].map((config) => ({ brokerName: set.brokerName, config }));
+    });
     const topics = groupedBy(items, ({ config }) => config.topicName).map(([topic, brokers]) => ({
       topic,
       kind: topicKind(topic, sets),
@@ -69,12 +72,12 @@ export class CatalogAdmin {
       writeQueues: sumOf(brokers, ({ config }) => config.writeQueueNums),
       brokers,
     }));
-    return { items: topics, failures };
+    return { items: topics, ...rest };
   }
 
   /** Takes one request for each 2,000 groups of a broker. */
   async groups(limits: AdminCallLimits = {}): Promise<ClusterResult<GroupSummary>> {
-    const { items, failures } = await acrossBrokers(await this.call.brokers(limits), async ({ brokerName, address }) =>
+    const { items, ...rest } = await this.call.across({}, limits, async ({ brokerName, address }) =>
       [...(await this.admin.groups.configs(address, limits)).values()].map((config) => ({ brokerName, config })),
     );
     const groups = groupedBy(items, ({ config }) => config.groupName).map(([group, brokers]) => ({
@@ -82,22 +85,22 @@ export class CatalogAdmin {
       isSystem: isPredefinedGroup(group) || isSystemGroup(group),
       brokers,
     }));
-    return { items: groups, failures };
+    return { items: groups, ...rest };
   }
 
   /** The lag of every group in its topics, with one request to each broker. As Java: mqadmin brokerConsumeStats. */
   async lags(limits: AdminCallLimits = {}): Promise<ClusterResult<GroupLag>> {
-    const { items, failures } = await acrossBrokers(await this.call.brokers(limits), async ({ address }) => {
+    const { items, ...rest } = await this.call.across({}, limits, async ({ address }) => {
       const { body } = await this.call.broker(address, GetBrokerConsumeStats, { isOrder: false, sumByTopic: true }, limits);
       return decodeConsumeStatsList(body).consumeStatsList.flatMap((groups) => [...groups]);
     });
     const lags = groupedBy(items, ([group]) => group).map(([group, rows]) => ({ group, ...lagOf(rows.flatMap(([, stats]) => stats)) }));
-    return { items: lags, failures };
+    return { items: lags, ...rest };
   }
 
   /** An unknown topic has no queues. @throws InvalidInput */
   async queues(topic: string, limits: AdminCallLimits = {}): Promise<ClusterResult<TopicQueue>> {
-    return acrossBrokers(await this.store.brokersOf(topic, limits), ({ address }) => this.store.queues(address, topic, limits));
+    return this.call.across({ topic: topicName('topic', topic) }, limits, ({ address }) => this.store.queues(address, topic, limits));
   }
 
   /** The progress of a group by queue. Unlike `groups.progress`, asks every broker, and names those that fail instead of throwing. */
@@ -106,13 +109,12 @@ export class CatalogAdmin {
     { topic, withLeases, ...limits }: AdminCallLimits & { readonly topic?: string; readonly withLeases?: boolean } = {},
   ): Promise<ClusterResult<GroupProgress> & Pick<GroupLag, 'perSecond'>> {
     const header = { consumerGroup: group, ...(topic !== undefined && { topic }), ...(withLeases === true && { withLeases }) };
-    const brokers = await (topic === undefined ? this.call.brokers(limits) : this.store.brokersOf(topic, limits));
-    const { items, failures } = await acrossBrokers(brokers, async ({ address }) => [
+    const { items, ...rest } = await this.call.across({ topic }, limits, async ({ address }) => [
       decodeConsumeStats((await this.call.broker(address, GetConsumeStats, header, limits)).body),
     ]);
     const rows = items.flatMap(({ offsetTable }) => offsetTable.map(([queue, offsets]) => ({ queue, offsets })));
     rows.sort((a, b) => compareQueues(a.queue, b.queue));
-    return { items: rows, failures, perSecond: sumOf(items, ({ consumeTps }) => consumeTps) };
+    return { items: rows, ...rest, perSecond: sumOf(items, ({ consumeTps }) => consumeTps) };
   }
 }
 

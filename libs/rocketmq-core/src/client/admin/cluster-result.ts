@@ -1,5 +1,6 @@
 import { isOperationFailed, isProtocolViolation } from '../../base/index.js';
 import { isCallRefused } from '../errors.js';
+import type { WithNotices } from './notices.js';
 
 export interface BrokerAddress {
   readonly brokerName: string;
@@ -12,8 +13,8 @@ export interface BrokerFailure extends BrokerAddress {
   readonly error: Error;
 }
 
-/** The answers of several brokers. A broker that the name servers no longer list is not among the failures: the client logs a warning instead. */
-export interface ClusterResult<T> {
+/** The answers of several brokers. A broker that the name servers no longer list is not among the failures, but among the notices. */
+export interface ClusterResult<T> extends WithNotices {
   readonly items: readonly T[];
   /** The brokers whose share of `items` is missing or incomplete. */
   readonly failures: readonly BrokerFailure[];

@@ -68,8 +68,11 @@ export class ClusterAdmin {
 
   /** Every broker with its figures. */
   async status(limits: AdminCallLimits = {}): Promise<ClusterResult<BrokerNode & BrokerFigures>> {
-    await this.call.warnOfStopped(limits);
-    return acrossBrokers(await this.brokers(limits), async (node) => [{ ...node, ...(await this.figures(node.address, limits)) }]);
+    const stopped = await this.call.warnOfStopped(limits);
+    const found = await acrossBrokers(await this.brokers(limits), async (node) => [
+      { ...node, ...(await this.figures(node.address, limits)) },
+    ]);
+    return { ...found, ...stopped };
   }
 
   /** `runtimeInfo` as numbers. */

@@ -14,8 +14,9 @@ import {
 import { isNoPermission } from '../errors.js';
 import type { ReceivedMessage } from '../message-types.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
-import { acrossBrokers, mapConcurrently } from './cluster-result.js';
+import { type BrokerAddress, mapConcurrently } from './cluster-result.js';
 import type { GroupAdmin } from './groups.js';
+import { deniedNotice, listWithNotices, noticesOf, type ResultNotice, type WithNotices } from './notices.js';
 import type { StoreReader } from './store-reader.js';
 
 /** What a group did with a message. Retries and dead letters count as far as their brokers answer and the user may read their topics. */
@@ -55,19 +56,38 @@ const trackTypes = {
 } as const;
 type OffsetState = keyof typeof trackTypes;
 
-export async function consumptionOf(message: ReceivedMessage, source: ConsumptionSource): Promise<readonly MessageConsumption[]> {
+const failuresUnread = ({ brokerName }: BrokerAddress): ResultNotice => ({
+  kind: 'assumed',
+  source: brokerName,
+  message: `some retries and dead letters on ${brokerName} could not be read, so a group that has failed may be shown as having consumed the message`,
+});
+
+export async function consumptionOf(
+  message: ReceivedMessage,
+  source: ConsumptionSource,
+): Promise<readonly MessageConsumption[] & WithNotices> {
   const { call, store, groups, address, limits } = source;
+  const notices: ResultNotice[] = [];
   const copiesIn = async (topic: string): Promise<readonly MessageExt[]> => {
-    const brokers = await store.brokersOf(topic, limits);
-    return (await acrossBrokers(brokers, (broker) => store.withId(broker.address, topic, message.messageId, limits))).items;
+    const found = await call.across({ topic }, limits, async ({ address: at }) => {
+      const copies = await store.copies(at, topic, message.messageId, limits);
+      // The newest copies decide the state, so only a broker that has returned none can mislead.
+      if (copies.records.length === 0) notices.push(...copies.notices);
+      return copies.records;
+    });
+    notices.push(...(found.notices ?? []), ...found.failures.map(failuresUnread));
+    return found.items;
   };
   const { body } = await call.broker(address, QueryTopicConsumeByWho, { topic: message.queue.topic }, limits);
   const delayed = (await Promise.all([SCHEDULE_TOPIC, TIMER_TOPIC].map(copiesIn))).flat();
-  return ofPermittedGroups([...decodeGroupList(body).groupList].sort(), async (group): Promise<MessageConsumption> => {
+  const names = [...decodeGroupList(body).groupList].sort();
+  const permitted = await ofPermittedGroups(names, async (group): Promise<MessageConsumption> => {
     const popRetries = popRetryTopics(group, call.nameInCluster(message.queue.topic));
-    const [online, committed, dead, ...retried] = await Promise.all([
+    const [online, committed] = await Promise.all([
       groups.connections(group, address, limits),
       store.committed(address, message.queue, group, limits),
+    ]);
+    const [dead, ...retried] = await Promise.all([
       copiesIn(dlqTopic(group)),
       ...[retryTopic(group), ...popRetries].filter((topic) => topicProblem(topic) === undefined).map(copiesIn),
     ]);
@@ -84,10 +104,11 @@ export async function consumptionOf(message: ReceivedMessage, source: Consumptio
       trackType: trackTypeOf(byOffset, online),
     };
   });
+  return listWithNotices(permitted, noticesOf(deniedNotice('group', names.length - permitted.length), notices));
 }
 
 /** Other teams may consume the same topic. @throws CallRefused if the user may read none of the groups */
-async function ofPermittedGroups<T>(groups: readonly string[], read: (group: string) => Promise<T>): Promise<readonly T[]> {
+async function ofPermittedGroups<T>(groups: readonly string[], read: (group: string) => Promise<T>): Promise<T[]> {
   let refused = 0;
   const found = await mapConcurrently(groups, (group) =>
     read(group).catch((error: unknown) => {

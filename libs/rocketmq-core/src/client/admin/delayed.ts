@@ -15,7 +15,7 @@ import { compareText } from '../message-queues.js';
 import type { ReceivedMessage } from '../message-types.js';
 import { storedMessage } from '../received-message.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
-import { acrossBrokers, type ClusterResult } from './cluster-result.js';
+import { type ClusterResult } from './cluster-result.js';
 import type { ClusterAdmin } from './cluster.js';
 import type { MessagePage, ScanOptions, ScanRange } from './message-scan.js';
 import type { QueueRange, StoreReader } from './store-reader.js';
@@ -64,7 +64,7 @@ export class DelayedAdmin {
 
   /** Counts without reading messages. */
   async counts(limits: AdminCallLimits = {}): Promise<ClusterResult<DelayedCounts>> {
-    return acrossBrokers(await this.call.brokers(limits), async ({ brokerName, address }) => {
+    return this.call.across({}, limits, async ({ brokerName, address }) => {
       const settings = await this.cluster.settings(address, limits);
       const ranges = await this.levelRanges(address, settings, limits);
       const levels = ranges.map(({ level, delayMs, from, to }) => ({ level, delayMs, waiting: Math.max(0, to - from) }));

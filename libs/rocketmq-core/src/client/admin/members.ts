@@ -20,8 +20,8 @@ import { acrossBrokers, type BrokerAddress, type ClusterResult, mapConcurrently 
 import type { ClientAdmin, ConsumerChoice } from './consumers.js';
 import type { GroupAdmin } from './groups.js';
 import type { MessageAdmin } from './messages.js';
+import { noticesOf } from './notices.js';
 import { distinctBy, groupedBy } from './rows.js';
-import type { StoreReader } from './store-reader.js';
 
 export interface ConnectedClient {
   readonly clientId: string;
@@ -94,7 +94,7 @@ const SAMPLED_MESSAGES = 256;
 export class MemberAdmin {
   constructor(
     private readonly call: AdminCall,
-    private readonly store: StoreReader,
+
     private readonly admin: { readonly groups: GroupAdmin; readonly clients: ClientAdmin; readonly messages: MessageAdmin },
   ) {}
 
@@ -103,7 +103,7 @@ export class MemberAdmin {
     group: string,
     { reports = true, ...limits }: AdminCallLimits & { readonly reports?: boolean } = {},
   ): Promise<GroupMembers> {
-    const { items: views, failures } = await acrossBrokers(await this.call.brokers(limits), async (broker) => {
+    const { items: views, ...rest } = await this.call.across({}, limits, async (broker) => {
       const online = await this.admin.groups.connections(group, broker.address, limits);
       return online === undefined ? [] : [{ broker, ...online }];
     });
@@ -118,7 +118,7 @@ export class MemberAdmin {
     }));
     const { consumeType, messageModel, consumeFromWhere } = views[0] ?? {};
     const subscriptions = subscriptionsOf(views.flatMap(({ subscriptionTable }) => [...subscriptionTable.values()]));
-    return { items, failures, consumeType, messageModel, consumeFromWhere, subscriptions, conflicts: conflictsAmong(items) };
+    return { items, ...rest, consumeType, messageModel, consumeFromWhere, subscriptions, conflicts: conflictsAmong(items) };
   }
 
   /**
@@ -127,7 +127,7 @@ export class MemberAdmin {
    */
   async producersOf(topic: string, limits: AdminCallLimits = {}): Promise<ClusterResult<ConnectedProducer>> {
     const recent = await this.admin.messages.browse(topic, { ...limits, limit: SAMPLED_MESSAGES });
-    const { items, failures } = await acrossBrokers(await this.store.brokersOf(topic, limits), async (broker) => {
+    const { items, ...rest } = await this.call.across({ topic }, limits, async (broker) => {
       const groups = [...(await this.admin.clients.producers(broker.address, limits))].filter(([group]) => group !== INNER_PRODUCER_GROUP);
       return groups.flatMap(([group, producers]) =>
         producers.map(({ clientId, remoteIP, language, version }) => {
@@ -139,7 +139,13 @@ export class MemberAdmin {
       );
     });
     const latestFirst = [...items].sort((a, b) => (b.lastSentAt ?? 0) - (a.lastSentAt ?? 0));
-    return { items: distinctBy(latestFirst, ({ group, clientId }) => `${group}\n${clientId}`), failures };
+    const unsampled = {
+      kind: 'assumed',
+      source: topic,
+      message: `lastSentAt may be missing, because the messages of ${topic} could not be read`,
+    } as const;
+    const notices = noticesOf(rest.notices, recent.failures.length > 0 && unsampled);
+    return { items: distinctBy(latestFirst, ({ group, clientId }) => `${group}\n${clientId}`), ...rest, ...notices };
   }
 
   private reportOf(

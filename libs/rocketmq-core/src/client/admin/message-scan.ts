@@ -7,6 +7,8 @@ import type { ReceivedMessage } from '../message-types.js';
 import { storedMessage } from '../received-message.js';
 import type { AdminCallLimits } from './admin-call.js';
 import { type BrokerFailure, brokerFailure, type ClusterResult, mapConcurrently } from './cluster-result.js';
+import { noticesOf } from './notices.js';
+import { sumOf } from './rows.js';
 import { parseCursor, printCursor } from './scan-cursor.js';
 import { type QueueRange, READ_MAX, type StoreReader } from './store-reader.js';
 
@@ -39,6 +41,8 @@ export interface ScanRange<T> extends QueueRange {
 const PAGE_BYTES_MAX = 32 * MIB;
 const SCAN_BYTES_MAX = 256 * MIB;
 const CHUNK_BYTES = MIB;
+/** Most bytes that the readers of a scan hold together. Each queue of a wide topic could otherwise hold a message of the largest size. */
+const HELD_BYTES_MAX = 32 * MIB;
 
 /** @throws InvalidInput */
 export const pageLimit = (limit: number | undefined): number => ranged('limit', limit, READ_MAX, [1, 1024]);
@@ -52,6 +56,9 @@ export const newestFirst = (a: Stored, b: Stored): number => b.storeTimestamp - 
 class BackwardReader<T> {
   private chunk: MessageExt[] = [];
   private chunkLength = 1;
+  private released: Stored | undefined;
+  /** The size of the last read, whose buffer the messages of the chunk share. */
+  heldBytes = 0;
 
   constructor(
     readonly range: ScanRange<T>,
@@ -60,6 +67,15 @@ class BackwardReader<T> {
 
   get head(): MessageExt | undefined {
     return this.chunk.at(-1);
+  }
+
+  /** The place of the next message in the order of the scan, also after `release`. */
+  get next(): Stored | undefined {
+    return this.head ?? this.released;
+  }
+
+  get isReleased(): boolean {
+    return this.released !== undefined;
   }
 
   /** Every message from this offset on was examined. */
@@ -71,9 +87,22 @@ class BackwardReader<T> {
     this.chunk.pop();
   }
 
+  /** Frees the chunk. The next `fill` reads its head again. */
+  release(): void {
+    const { head } = this;
+    if (head === undefined) return;
+    this.released = { storeTimestamp: head.storeTimestamp, physicalOffset: head.physicalOffset };
+    this.unreadEnd = this.position;
+    this.chunk = [];
+    this.chunkLength = 1;
+    this.heldBytes = 0;
+  }
+
   /** Afterwards `head` is undefined only at the start of the range. */
   async fill(store: Pick<StoreReader, 'read'>, limits: AdminCallLimits): Promise<void> {
     const { range } = this;
+    this.released = undefined;
+    if (this.chunk.length === 0) this.heldBytes = 0;
     while (this.chunk.length === 0 && this.unreadEnd > range.from) {
       if (range.skipped?.has(this.unreadEnd - 1) === true) {
         this.unreadEnd -= 1;
@@ -84,6 +113,7 @@ class BackwardReader<T> {
       for await (const message of store.read({ ...range, from, to: this.unreadEnd }, limits)) chunk.push(message);
       this.chunk = chunk.filter(({ queueOffset }) => range.skipped?.has(queueOffset) !== true);
       this.unreadEnd = from;
+      this.heldBytes = this.chunk.length === 0 ? 0 : sumOf(chunk, ({ storeSize }) => storeSize);
       // Without a message the chunks keep growing: the rest of the range may have expired.
       const fitting = chunk.reduce((count, { storeSize }) => Math.min(count, READ_MAX, Math.ceil(CHUNK_BYTES / storeSize)), Infinity);
       this.chunkLength = Math.min(this.chunkLength * 4, fitting);
@@ -102,6 +132,7 @@ export class MessageScan<T> {
   private itemBytes = 0;
   private scanned = 0;
   private scannedBytes = 0;
+  private heldBytes = 0;
 
   /** @throws InvalidInput */
   constructor(
@@ -125,7 +156,14 @@ export class MessageScan<T> {
     // The queues of a broker that is away keep the positions of the previous cursor.
     for (const { range, position } of readers) positions.set(queueKey(range.queue), position);
     const failures = [...ranges.failures, ...this.failures.values()];
-    return { items, failures, scanned: this.scanned, ended, cursor: ended === 'all' ? undefined : printCursor(positions) };
+    return {
+      items,
+      failures,
+      scanned: this.scanned,
+      ended,
+      cursor: ended === 'all' ? undefined : printCursor(positions),
+      ...noticesOf(ranges.notices),
+    };
   }
 
   private async merge(): Promise<MessagePage<T>['ended']> {
@@ -140,7 +178,7 @@ export class MessageScan<T> {
   private newest(): BackwardReader<T> | undefined {
     let newest: BackwardReader<T> | undefined;
     for (const reader of this.active) {
-      if (reader.head !== undefined && (newest?.head === undefined || newestFirst(reader.head, newest.head) < 0)) newest = reader;
+      if (reader.next !== undefined && (newest?.next === undefined || newestFirst(reader.next, newest.next) < 0)) newest = reader;
     }
     return newest;
   }
@@ -148,11 +186,14 @@ export class MessageScan<T> {
   /** Examines the head of a queue, if it has one, and fetches the next. */
   private async step(reader: BackwardReader<T>): Promise<void> {
     if (!this.active.has(reader)) return;
-    const { range, head } = reader;
+    const { range, head, isReleased, heldBytes } = reader;
     try {
       if (head !== undefined) await this.examine(storedMessage(head, range.queue), range);
       reader.advance();
       await reader.fill(this.store, this.options);
+      // A released reader is filled when its message is the next one, so it keeps that message.
+      if (!isReleased && this.heldBytes + reader.heldBytes - heldBytes > HELD_BYTES_MAX) reader.release();
+      this.heldBytes += reader.heldBytes - heldBytes;
     } catch (error) {
       this.giveUp(reader, error);
     }

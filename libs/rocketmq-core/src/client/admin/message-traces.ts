@@ -4,9 +4,10 @@ import { ranged } from '../config/ranges.js';
 import { inputText } from '../input-text.js';
 import { plainBody } from '../received-message.js';
 import type { TraceRecord } from '../trace/trace-record.js';
-import type { AdminCallLimits } from './admin-call.js';
+import type { AdminCall, AdminCallLimits } from './admin-call.js';
+import { namesOf } from './broker-scope.js';
+import { listWithNotices, noticesOf, stoppedNotice, type WithNotices } from './notices.js';
 import type { StoreReader } from './store-reader.js';
-import type { TopicAdmin } from './topics.js';
 
 export interface TraceQuery extends AdminCallLimits {
   /** `customizedTraceTopic` of the clients that wrote the traces; default: that of this client. */
@@ -29,8 +30,8 @@ const steps: readonly TraceRecord['type'][] = ['Pub', 'EndTransaction', 'Recall'
 /** Reads what clients with `enableMsgTrace` recorded. As Java: mqadmin queryMsgTraceById. */
 export class TraceAdmin {
   constructor(
+    private readonly call: AdminCall,
     private readonly store: StoreReader,
-    private readonly topics: TopicAdmin,
     private readonly traceTopic = TRACE_TOPIC,
   ) {}
 
@@ -39,22 +40,27 @@ export class TraceAdmin {
    * @param messageId `messageId` of a send result or a received message
    * @throws InvalidInput, CallRefused, OperationFailed
    */
-  async ofMessage(messageId: string, options: TraceQuery = {}): Promise<readonly MessageTrace[]> {
+  async ofMessage(messageId: string, options: TraceQuery = {}): Promise<readonly MessageTrace[] & WithNotices> {
     // Other administrators need not load the format.
     const { parseTraces } = await import('../trace/trace-record.js');
     const { traceTopic: topic = this.traceTopic, begin = 0, end = Number.MAX_SAFE_INTEGER, maxNum, ...limits } = options;
     const key = inputText('messageId', messageId);
     const header = { topic, key, maxNum: ranged('maxNum', maxNum, 64, [1, 1024]), beginTimestamp: begin, endTimestamp: end };
     const found: MessageTrace[] = [];
-    for (const address of await this.topics.brokersOf(topic, limits)) {
-      for (const message of await this.store.withKey(address, header, limits)) {
+    const { readers, stopped } = await this.call.listedScope(topic, limits);
+    const notices = namesOf(stopped).map(stoppedNotice);
+    for (const { address } of readers) {
+      const indexed = await this.store.withKey(address, header, limits);
+      notices.push(...indexed.notices);
+      for (const message of indexed.records) {
         const records = parseTraces(plainBody(message, BODY_SIZE_MAX).toString()).filter((record) => record.messageId === key);
         found.push(...records.map((record) => ({ ...record, clientHost: formatHost(message.bornHost) })));
       }
     }
-    return found
+    const traces = found
       .map((trace) => completed(trace, found))
       .sort((a, b) => a.timestamp - b.timestamp || steps.indexOf(a.type) - steps.indexOf(b.type));
+    return listWithNotices(traces, noticesOf(notices));
   }
 }
 

@@ -15,26 +15,33 @@ import {
   ViewMessageById,
 } from '../../protocol/index.js';
 import { ranged } from '../config/ranges.js';
-import { InvalidInput } from '../errors.js';
-import { inputText } from '../input-text.js';
+import { InvalidInput, isNoPermission } from '../errors.js';
+import { inputText, topicName } from '../input-text.js';
 import type { ReceivedMessage } from '../message-types.js';
 import { withoutNamespace } from '../namespace/record-names.js';
 import { type MessageCriteria, messageTest, periodOf, type StorePeriod } from '../reading/message-criteria.js';
-import { storedMessage } from '../received-message.js';
+import { lazyMessage, storedMessage } from '../received-message.js';
 import { type AdminCall, type AdminCallLimits, noBroker } from './admin-call.js';
 import { acrossBrokers, type BrokerAddress, type ClusterResult, mapConcurrently, unlessRefusedWith } from './cluster-result.js';
 import type { BrokerNode, ClusterAdmin } from './cluster.js';
 import { consumptionOf, type MessageConsumption } from './consumption.js';
 import type { GroupAdmin } from './groups.js';
 import { type MessagePage, MessageScan, newestFirst, pageLimit, type ScanOptions } from './message-scan.js';
+import { deniedNotice, noticesOf, type ResultNotice, truncatedNotice, type WithNotices } from './notices.js';
 import type { StoreReader } from './store-reader.js';
+import { TopicSearch } from './topic-search.js';
 
 export interface BrowseOptions extends ScanOptions, MessageCriteria {
   /** Only this queue. */
   readonly queue?: Omit<MessageQueue, 'topic'> | undefined;
 }
 
-export interface KeyQuery extends AdminCallLimits, StorePeriod {
+export interface LookupOptions extends AdminCallLimits {
+  /** Keeps compressed bodies as they are stored, and decompresses one at each access. @internal */
+  readonly lazyBodies?: boolean;
+}
+
+export interface KeyQuery extends LookupOptions, StorePeriod {
   /** Most messages, 1 to 1024; default 64. A broker returns at most its `maxMsgsNumBatch`, 64 by default. */
   readonly limit?: number | undefined;
 }
@@ -59,11 +66,14 @@ export class MessageAdmin {
     const matches = messageTest(options);
     const select = (message: ReceivedMessage) => (matches(message) ? message : undefined);
     const { queue: only } = options;
-    const brokers = (await this.store.brokersOf(topic, options)).filter(({ brokerName }) => !only || brokerName === only.brokerName);
-    const ranges = await acrossBrokers(brokers, async ({ address }) => {
-      const queues = (await this.store.queues(address, topic, options)).filter(({ queue }) => !only || queue.queueId === only.queueId);
-      return mapConcurrently(queues, async (queue) => ({ ...(await this.store.rangeInPeriod(address, queue, options)), select }));
-    });
+    const ranges = await this.call.across(
+      { topic: topicName('topic', topic), brokerName: only?.brokerName },
+      options,
+      async ({ address }) => {
+        const queues = (await this.store.queues(address, topic, options)).filter(({ queue }) => !only || queue.queueId === only.queueId);
+        return mapConcurrently(queues, async (queue) => ({ ...(await this.store.rangeInPeriod(address, queue, options)), select }));
+      },
+    );
     return scan.run(ranges);
   }
 
@@ -72,9 +82,13 @@ export class MessageAdmin {
     const { begin, end } = periodOf(options);
     const maxNum = pageLimit(options.limit ?? 64);
     const query = { topic, key: inputText('key', key), maxNum, beginTimestamp: Math.max(0, begin - INDEX_PRECISION_MS), endTimestamp: end };
-    const brokers = await this.store.brokersOf(topic, options);
-    const { items, failures } = await gather(brokers, (address) => this.store.withKey(address, query, options));
-    return { items: items.filter(messageTest({ begin, end })).slice(0, maxNum), failures };
+    const notices: ResultNotice[] = [];
+    const found = await this.gather(topic, options, async (address) => {
+      const indexed = await this.store.withKey(address, query, options);
+      notices.push(...indexed.notices);
+      return indexed.records.filter(({ storeTimestamp }) => storeTimestamp >= begin && storeTimestamp <= end);
+    });
+    return resultOf(found, options, maxNum, notices);
   }
 
   /**
@@ -84,16 +98,16 @@ export class MessageAdmin {
   async byRoot(
     topic: string,
     rootId: string,
-    limits: AdminCallLimits = {},
+    limits: LookupOptions = {},
   ): Promise<ClusterResult<ReceivedMessage> & { readonly completeSince: number }> {
     const id = inputText('rootId', rootId);
     let completeSince = 0;
-    const found = await gather(await this.store.brokersOf(topic, limits), async (address) => {
+    const found = await this.gather(topic, limits, async (address) => {
       const indexed = await this.store.withRoot(address, topic, id, limits);
       completeSince = Math.max(completeSince, indexed.completeSince);
       return indexed.records;
     });
-    return { ...found, completeSince };
+    return { ...resultOf(found, limits), completeSince };
   }
 
   /**
@@ -102,49 +116,54 @@ export class MessageAdmin {
    */
   async byId(
     id: string,
-    { topic, ...limits }: AdminCallLimits & { readonly topic?: string | undefined } = {},
+    { topic, ...limits }: LookupOptions & { readonly topic?: string | undefined } = {},
   ): Promise<ClusterResult<ReceivedMessage>> {
     const text = inputText('id', id);
     const byOffset = await this.byOffsetId(text, topic, limits);
     // Both kinds of id have the same length, so a messageId may look like an offset id.
-    if (byOffset !== undefined && (byOffset.items.length + byOffset.failures.length > 0 || topic === undefined)) return byOffset;
+    if (byOffset !== undefined && (byOffset.items.length + byOffset.failures.length > 0 || topic === undefined))
+      return resultOf(byOffset, limits);
     if (topic === undefined)
       throw new InvalidInput('topic', 'a topic is required to find this message, because the id is not an offset message id');
-    return gather(await this.store.brokersOf(topic, limits), async (address) => {
-      const copies = await this.store.withId(address, topic, text, limits);
-      return copies.length > 0 ? copies : this.heldBack(address, topic, text, limits);
+    const notices: ResultNotice[] = [];
+    const found = await this.gather(topic, limits, async (address) => {
+      const { records, notices: own } = await this.store.copies(address, topic, text, limits);
+      notices.push(...own);
+      return records.length > 0 ? records : this.heldBack(address, { topic, id: text, notices }, limits);
     });
+    return resultOf(found, limits, Infinity, found.items.length === 0 ? notices : notices.filter(({ kind }) => kind !== 'denied'));
   }
 
   /**
-   * Finds messages by an id or a business key in any of the topics, newest first. Takes two requests for each topic and broker, and stops asking a
-   * broker that has given `limit` messages. Topics that the user may not read count as empty.
+   * Finds messages by an id or a business key in any of the topics, newest first. Takes two requests for each topic and broker, and keeps at most
+   * 128 MiB of stored messages. A notice counts the topics that the user may not read.
+   * @param options `withDelayed` also finds the delayed messages that wait for these topics. Their `queue` names a system topic
    */
   async find(
     idOrKey: string,
     topics: readonly string[],
-    { limit = 64, ...limits }: AdminCallLimits & Pick<KeyQuery, 'limit'> = {},
+    { limit = 64, withDelayed, ...limits }: LookupOptions & Pick<KeyQuery, 'limit'> & { readonly withDelayed?: boolean } = {},
   ): Promise<ClusterResult<ReceivedMessage>> {
     const key = inputText('idOrKey', idOrKey);
-    const query = { key, maxNum: pageLimit(limit), beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER };
+    const search = new TopicSearch(this.call, this.store, { key, topics: [...new Set(topics)], limit: pageLimit(limit) }, limits);
     const byOffset = await this.byOffsetId(key, undefined, limits);
-    if (byOffset !== undefined && byOffset.items.length > 0) return byOffset;
-    const brokers = await this.call.brokers(limits);
-    if (brokers.length === 0) throw noBroker();
-    const { items, failures } = await gather(brokers, async (address) => {
-      const found = new Map<number, MessageExt>();
-      await mapConcurrently(topics, async (topic) => {
-        if (found.size >= limit) return;
-        const both = Promise.all([
-          this.store.withId(address, topic, key, limits),
-          this.store.withKey(address, { ...query, topic }, limits),
-        ]);
-        for (const record of (await unlessRefusedWith(ResponseCode.NO_PERMISSION, both))?.flat() ?? [])
-          found.set(record.physicalOffset, record);
-      });
-      return [...found.values()];
-    });
-    return { items: items.slice(0, limit), failures };
+    if (byOffset !== undefined && byOffset.items.length > 0) return resultOf(byOffset, limits);
+    const asked = new Set<string>();
+    const found = await this.call.across(
+      {},
+      limits,
+      hitsOf(async (address) => {
+        asked.add(address);
+        // In this order, a message that is delivered meanwhile cannot be missed.
+        const delayed = withDelayed === true ? await search.delayed(address) : [];
+        return [...delayed, ...(await search.stored(address))];
+      }),
+    );
+    if (asked.size === 0) throw noBroker();
+    // An offset id can also name a message outside the topics.
+    const isIdDenied = found.items.length === 0 && byOffset?.failures.some(({ error }) => isNoPermission(error)) === true;
+    const denied = deniedNotice('topic', search.deniedTopics.size || Number(isIdDenied));
+    return resultOf(found, limits, limit, [denied, search.isDelayDenied && heldBackDenied, ...search.notices]);
   }
 
   /** @returns undefined when the queue has no message at the offset @throws CallRefused */
@@ -161,7 +180,7 @@ export class MessageAdmin {
   async read(
     queue: MessageQueue,
     queueOffset: number,
-    { limit, group, ...limits }: AdminCallLimits & { readonly limit?: number | undefined; readonly group?: string | undefined } = {},
+    { limit, group, ...limits }: LookupOptions & { readonly limit?: number | undefined; readonly group?: string | undefined } = {},
   ): Promise<{ readonly messages: readonly ReceivedMessage[]; readonly nextOffset: number }> {
     const place = {
       group,
@@ -170,41 +189,51 @@ export class MessageAdmin {
       countMax: pageLimit(limit),
     };
     const { messages, nextOffset } = await this.call.read(await this.call.readerOf(queue.brokerName, limits), place, limits);
-    return { messages: messages.map((message) => storedMessage(message, queue)), nextOffset };
+    return { messages: messages.map((record) => messageOf({ record, queue }, limits)), nextOffset };
   }
 
-  /** What each group of the topic did with a message, sorted by group. Omits the groups that the user may not read. @throws CallRefused */
-  async consumption(message: ReceivedMessage, limits: AdminCallLimits = {}): Promise<readonly MessageConsumption[]> {
+  /** What each group of the topic did with a message, sorted by group. A notice counts the groups that the user may not read. @throws CallRefused */
+  async consumption(message: ReceivedMessage, limits: AdminCallLimits = {}): Promise<readonly MessageConsumption[] & WithNotices> {
     const { call, store, admin } = this;
     const address = await call.readerOf(message.queue.brokerName, limits);
     return consumptionOf(message, { call, store, groups: admin.groups, address, limits });
   }
 
-  /** @returns undefined when the text is not an offset id */
-  private async byOffsetId(
-    id: string,
-    topic: string | undefined,
+  private gather(
+    topic: string,
     limits: AdminCallLimits,
-  ): Promise<ClusterResult<ReceivedMessage> | undefined> {
+    find: (address: string) => Promise<readonly MessageExt[]>,
+  ): Promise<ClusterResult<Hit>> {
+    return this.call.across({ topic: topicName('topic', topic) }, limits, hitsOf(find));
+  }
+
+  /** @returns undefined when the text is not an offset id */
+  private async byOffsetId(id: string, topic: string | undefined, limits: AdminCallLimits): Promise<ClusterResult<Hit> | undefined> {
     const parsed = parseOffsetMessageId(id);
     if (parsed === undefined) return undefined;
     const { host, physicalOffset } = parsed;
     const brokers = possibleOwners(await this.admin.cluster.brokers(limits), host);
     const header = { offset: physicalOffset, topic: topic ?? '' };
-    return gather(brokers, async (address) => {
+    const read = async (address: string) => {
       const answer = await unlessRefusedWith(ResponseCode.SYSTEM_ERROR, this.call.broker(address, ViewMessageById, header, limits));
       // Apache returns the bytes at the offset, also when no record starts there.
       if (answer?.body === undefined || inspectRecord(answer.body, 0, { physicalOffset, checkCrc: false }).kind !== 'record') return [];
       const record = withoutNamespace(decodeRecord(answer.body), this.call.namespace);
       return formatHost(record.storeHost) === formatHost(host) ? [record] : [];
-    });
+    };
+    return acrossBrokers(brokers, hitsOf(read));
   }
 
   /** The newest record of a message in the system topics that the user may read. */
-  private async heldBack(address: string, topic: string, id: string, limits: AdminCallLimits): Promise<readonly MessageExt[]> {
+  private async heldBack(
+    address: string,
+    { topic, id, notices }: { readonly topic: string; readonly id: string; readonly notices: ResultNotice[] },
+    limits: AdminCallLimits,
+  ): Promise<readonly MessageExt[]> {
     const found = await mapConcurrently([SCHEDULE_TOPIC, TIMER_TOPIC, TRANS_HALF_TOPIC], (system) =>
       unlessRefusedWith(ResponseCode.NO_PERMISSION, this.store.withId(address, system, id, limits)),
     );
+    if (found.includes(undefined)) notices.push(heldBackDenied);
     const isWanted = ({ properties }: MessageExt) =>
       properties.get(PropertyName.REAL_TOPIC) === this.call.nameInCluster(topic) && !properties.has(PropertyName.TIMER_DEL_UNIQKEY);
     const records = found.flatMap((copies = []) => copies.filter(isWanted));
@@ -224,12 +253,37 @@ function possibleOwners(brokers: readonly BrokerNode[], host: HostAddress): read
   return firstOfSets.filter(({ role, address }) => firstOfSets.length === 1 || role === 'slave' || mayBeHost(address));
 }
 
-async function gather(
-  brokers: readonly BrokerAddress[],
-  find: (address: string) => Promise<readonly MessageExt[]>,
-): Promise<ClusterResult<ReceivedMessage>> {
-  const { items, failures } = await acrossBrokers(brokers, async ({ brokerName, address }) =>
-    (await find(address)).map((record) => storedMessage(record, { topic: record.topic, brokerName, queueId: record.queueId })),
-  );
-  return { items: [...items].sort(newestFirst), failures };
+/** A record whose body has not been decompressed yet. */
+interface Hit {
+  readonly record: MessageExt;
+  readonly queue: MessageQueue;
 }
+
+const hitsOf =
+  (find: (address: string) => Promise<readonly MessageExt[]>) =>
+  async ({ brokerName, address }: BrokerAddress): Promise<Hit[]> =>
+    (await find(address)).map((record) => ({ record, queue: { topic: record.topic, brokerName, queueId: record.queueId } }));
+
+const messageOf = ({ record, queue }: Hit, { lazyBodies }: LookupOptions): ReceivedMessage =>
+  lazyBodies === true ? lazyMessage(record, queue) : storedMessage(record, queue);
+
+/** The newest `limit` messages. */
+function resultOf(
+  found: ClusterResult<Hit>,
+  options: LookupOptions,
+  limit = Infinity,
+  notices: readonly (ResultNotice | false)[] = [],
+): ClusterResult<ReceivedMessage> {
+  const hits = [...found.items].sort((a, b) => newestFirst(a.record, b.record)).slice(0, limit);
+  return {
+    items: hits.map((hit) => messageOf(hit, options)),
+    failures: found.failures,
+    ...noticesOf(found.notices, ...notices, found.items.length > limit && truncatedNotice),
+  };
+}
+
+const heldBackDenied: ResultNotice = {
+  kind: 'denied',
+  source: 'system topics',
+  message: 'messages that wait for a delay or a transaction may be missing, because you may not read the system topics that hold them',
+};

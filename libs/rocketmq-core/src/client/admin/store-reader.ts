@@ -1,3 +1,4 @@
+import { MIB } from '../../base/index.js';
 import {
   COMPLETE_SINCE,
   decodeRecords,
@@ -14,6 +15,8 @@ import {
   ROOT_INDEX_TYPE,
   SearchOffsetByTimestamp,
   type TopicOffset,
+  TRUNCATED,
+  UNINDEXED,
 } from '../../protocol/index.js';
 import { topicName } from '../input-text.js';
 import { present, queueHeader } from '../instance/calls.js';
@@ -22,6 +25,8 @@ import { periodOf, type StorePeriod } from '../reading/message-criteria.js';
 import { keysOf } from '../received-message.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { type BrokerAddress, unlessRefusedWith } from './cluster-result.js';
+import { type ResultNotice, truncatedNotice, unindexedNotice } from './notices.js';
+import { sumOf } from './rows.js';
 
 /** A queue with its first offset, its end and the time of its last write. */
 export interface TopicQueue extends TopicOffset {
@@ -38,13 +43,19 @@ export interface QueueRange {
 
 type IndexQuery = HeaderOf<(typeof QueryMessage)['request']>;
 
-interface Indexed {
+export interface Indexed {
   readonly records: readonly MessageExt[];
+  /** Has an entry if further records may match. */
+  readonly notices: readonly ResultNotice[];
   readonly completeSince: number;
 }
 
 /** As Java: MessageStoreConfig.maxTransferCountOnMessageInMemory and defaultQueryMaxNum. */
 export const READ_MAX = 32;
+/** As Java: MessageStoreConfig.maxMsgsNumBatch. */
+const INDEX_COUNT_MAX = 64;
+/** The size at which our brokers end the response to a query. */
+const INDEX_BYTES_MAX = 12 * MIB;
 
 /** Reads the queues and the index of a broker at a known address. Every method throws CallRefused and OperationFailed. */
 export class StoreReader {
@@ -113,30 +124,51 @@ export class StoreReader {
     }
   }
 
-  async withKey(address: string, query: IndexQuery, limits: AdminCallLimits): Promise<readonly MessageExt[]> {
-    return (await this.indexed(address, query, limits)).records.filter(({ properties }) => keysOf(properties).includes(query.key));
+  withKey(address: string, query: IndexQuery, limits: AdminCallLimits): Promise<Indexed> {
+    return this.indexed(address, query, limits, ({ properties }) => keysOf(properties).includes(query.key));
   }
 
   /** The newest records of a topic with a UNIQ_KEY. */
   async withId(address: string, topic: string, id: string, limits: AdminCallLimits): Promise<readonly MessageExt[]> {
+    return (await this.copies(address, topic, id, limits)).records;
+  }
+
+  /** As `withId`, for a result that has to say whether it is complete. */
+  copies(address: string, topic: string, id: string, limits: AdminCallLimits): Promise<Indexed> {
     const query = { topic, key: id, maxNum: READ_MAX, beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER, indexType: 'U' };
-    return (await this.indexed(address, query, limits)).records.filter(({ properties }) => properties.get(PropertyName.UNIQ_KEY) === id);
+    return this.indexed(address, query, limits, ({ properties }) => properties.get(PropertyName.UNIQ_KEY) === id);
   }
 
-  async withRoot(address: string, topic: string, id: string, limits: AdminCallLimits): Promise<Indexed> {
+  withRoot(address: string, topic: string, id: string, limits: AdminCallLimits): Promise<Indexed> {
     const query = { topic, key: id, maxNum: 64, beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER, indexType: ROOT_INDEX_TYPE };
-    const { records, completeSince } = await this.indexed(address, query, limits);
-    return { records: records.filter(({ properties }) => properties.get(ROOT_ID) === id), completeSince };
+    return this.indexed(address, query, limits, ({ properties }) => properties.get(ROOT_ID) === id);
   }
 
-  /** The index compares only hashes, so the records may have other keys. */
-  private async indexed(address: string, query: IndexQuery, limits: AdminCallLimits): Promise<Indexed> {
-    const answer = await unlessRefusedWith(ResponseCode.QUERY_NOT_FOUND, this.call.broker(address, QueryMessage, query, limits));
+  /** @param matches is needed because Apache's index compares only hashes */
+  private async indexed(
+    address: string,
+    query: IndexQuery,
+    limits: AdminCallLimits,
+    matches: (record: MessageExt) => boolean,
+  ): Promise<Indexed> {
+    const asked = this.call.broker(address, QueryMessage, query, { ...limits, ext: new Map([[TRUNCATED, 'true']]) });
+    const answer = await unlessRefusedWith(ResponseCode.QUERY_NOT_FOUND, asked);
     const records = answer?.body === undefined ? [] : decodeRecords(answer.body);
     const topic = this.call.nameInCluster(query.topic);
+    const reported = answer?.ext.get(TRUNCATED);
+    const isTruncated = reported === undefined ? looksFull(records, query) : reported === 'true';
     return {
-      records: records.filter((record) => record.topic === topic).map((record) => withoutNamespace(record, this.call.namespace)),
+      records: records
+        .filter((record) => record.topic === topic && matches(record))
+        .map((record) => withoutNamespace(record, this.call.namespace)),
+      notices: reported === UNINDEXED ? [unindexedNotice(address)] : isTruncated ? [truncatedNotice] : [],
       completeSince: Number(answer?.ext.get(COMPLETE_SINCE) ?? Infinity),
     };
   }
+}
+
+/** For Apache's brokers and our older ones, which do not say when they leave out matches. */
+function looksFull(records: readonly MessageExt[], { maxNum = 0 }: IndexQuery): boolean {
+  const sizes = records.map(({ storeSize }) => storeSize);
+  return records.length >= Math.min(maxNum, INDEX_COUNT_MAX) || sumOf(sizes, (size) => size) + Math.max(0, ...sizes) > INDEX_BYTES_MAX;
 }

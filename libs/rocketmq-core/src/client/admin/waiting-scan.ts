@@ -2,7 +2,7 @@ import { PropertyName } from '../../protocol/index.js';
 import { topicName } from '../input-text.js';
 import type { ReceivedMessage } from '../message-types.js';
 import type { AdminCall } from './admin-call.js';
-import { acrossBrokers, type BrokerAddress } from './cluster-result.js';
+import { type BrokerAddress } from './cluster-result.js';
 import { type MessagePage, MessageScan, type ScanOptions, type ScanRange } from './message-scan.js';
 import type { StoreReader } from './store-reader.js';
 
@@ -27,5 +27,5 @@ export async function scanWaiting<T>(
     ...range,
     select: (message) => (topic === undefined || destinationOf(message) === topic ? range.select(message) : undefined),
   });
-  return scan.run(await acrossBrokers(await call.brokers(options), async (broker) => (await rangesAt(broker)).map(ofTopic)));
+  return scan.run(await call.across({}, options, async (broker) => (await rangesAt(broker)).map(ofTopic)));
 }

@@ -1,10 +1,11 @@
 import { dlqTopic } from '../../protocol/index.js';
 import type { AdminCallLimits } from '../admin/admin-call.js';
-import { acrossBrokers, type BrokerFailure, type ClusterResult, mapConcurrently } from '../admin/cluster-result.js';
+import { type BrokerFailure, type ClusterResult, mapConcurrently } from '../admin/cluster-result.js';
+import { noticesOf, type ResultNotice } from '../admin/notices.js';
 import { sumOf } from '../admin/rows.js';
 import type { QueueRange } from '../admin/store-reader.js';
 import { isCallRefused } from '../errors.js';
-import { readStates } from './letter-reading.js';
+import { readStates, statesUnread } from './letter-reading.js';
 import { lengthOf, LetterStates } from './letter-states.js';
 import { progressGroupOf } from '../reserved-names.js';
 import type { StateLogParts } from './state-log.js';
@@ -21,13 +22,6 @@ export interface DeadLetterCount {
   readonly lastAt: number | undefined;
 }
 
-async function countPending(parts: StateLogParts, group: string, letters: QueueRange, limits: AdminCallLimits): Promise<number> {
-  const states =
-    (await readStates(parts, group, letters, limits)) ??
-    new LetterStates(await parts.store.committed(letters.address, letters.queue, progressGroupOf(group), limits));
-  return lengthOf(states.spansIn(letters, 'pending'));
-}
-
 export async function countDeadLetters(
   parts: StateLogParts,
   groups: readonly string[],
@@ -37,16 +31,28 @@ export async function countDeadLetters(
   const failed = new Map<string, BrokerFailure>();
   // A refusal may concern one group. A silent broker would cost a timeout for each group.
   const isSilent = (address: string) => failed.has(address) && !isCallRefused(failed.get(address)?.error);
+  const notices: ResultNotice[] = [];
+  const countPending = async (group: string, letters: QueueRange) => {
+    const states = await readStates(parts, group, letters, limits);
+    if (states === undefined) notices.push(statesUnread);
+    const known = states ?? new LetterStates(await store.committed(letters.address, letters.queue, progressGroupOf(group), limits));
+    return lengthOf(known.spansIn(letters, 'pending'));
+  };
   const items = await mapConcurrently(groups, async (group) => {
     const topic = dlqTopic(group);
-    const brokers = (await store.brokersOf(topic, limits)).filter(({ address }) => !isSilent(address));
-    const { items: queues, failures } = await acrossBrokers(brokers, async ({ address }) => {
+    const {
+      items: queues,
+      failures,
+      notices: stopped = [],
+    } = await parts.call.across({ topic }, limits, async ({ address }) => {
+      if (isSilent(address)) return [];
       const filled = (await store.queues(address, topic, limits)).filter(({ minOffset, maxOffset }) => maxOffset > minOffset);
       return mapConcurrently(filled, async (row) => ({
         ...row,
-        pending: await countPending(parts, group, { address, queue: row.queue, from: row.minOffset, to: row.maxOffset }, limits),
+        pending: await countPending(group, { address, queue: row.queue, from: row.minOffset, to: row.maxOffset }),
       }));
     });
+    notices.push(...stopped);
     for (const failure of failures) failed.set(failure.address, failure);
     return {
       group,
@@ -56,5 +62,5 @@ export async function countDeadLetters(
       lastAt: queues.length === 0 ? undefined : Math.max(...queues.map(({ lastUpdateTimestamp }) => lastUpdateTimestamp)),
     };
   });
-  return { items, failures: [...failed.values()] };
+  return { items, failures: [...failed.values()], ...noticesOf(notices) };
 }

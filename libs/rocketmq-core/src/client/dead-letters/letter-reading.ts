@@ -1,8 +1,9 @@
 import { dlqTopic } from '../../protocol/index.js';
 import type { AdminCallLimits } from '../admin/admin-call.js';
-import { acrossBrokers, mapConcurrently } from '../admin/cluster-result.js';
+import { mapConcurrently } from '../admin/cluster-result.js';
 import { type MessagePage, MessageScan, type ScanRange } from '../admin/message-scan.js';
 import type { BrowseOptions } from '../admin/messages.js';
+import { noticesOf, type ResultNotice } from '../admin/notices.js';
 import type { QueueRange, TopicQueue } from '../admin/store-reader.js';
 import { isNoPermission } from '../errors.js';
 import type { ReceivedMessage } from '../message-types.js';
@@ -15,6 +16,12 @@ export interface DeadLetterBrowseOptions extends BrowseOptions, Pick<DeadLetterS
   /** Only letters in this state. One whose state the user may not read counts as pending. */
   readonly state?: DeadLetterState | undefined;
 }
+
+export const statesUnread: ResultNotice = {
+  kind: 'assumed',
+  source: 'dead letters',
+  message: 'you may not read which dead letters were resent or dismissed, so some of those may count as pending',
+};
 
 /** @returns undefined for a user who may not read them */
 export async function readStates(
@@ -46,9 +53,11 @@ export async function browseLetters(
   const topic = dlqTopic(group);
   const scan = new MessageScan<DeadLetter>(store, options);
   const isChosen = letterTest(options);
+  const notices: ResultNotice[] = [];
   const rangeOf = async (address: string, stored: TopicQueue): Promise<ScanRange<DeadLetter>> => {
     const range = await store.rangeInPeriod(address, stored, options);
     const states = await readStates(parts, group, { ...range, from: stored.minOffset, to: stored.maxOffset }, options);
+    if (states === undefined && range.to > range.from) notices.push(statesUnread);
     const select = async (message: ReceivedMessage) => {
       const letter = letterWithState(group, message, states);
       return (await isChosen(letter)) ? letter : undefined;
@@ -58,10 +67,9 @@ export async function browseLetters(
     const skipped = { has: (queueOffset: number) => (states?.statusAt(queueOffset).state ?? 'pending') !== state };
     return { ...range, from: spans[0]?.from ?? range.to, to: spans.at(-1)?.to ?? range.to, skipped, select };
   };
-  const brokers = (await store.brokersOf(topic, options)).filter(({ brokerName }) => !only || brokerName === only.brokerName);
-  const ranges = await acrossBrokers(brokers, async ({ address }) => {
+  const ranges = await parts.call.across({ topic, brokerName: only?.brokerName }, options, async ({ address }) => {
     const queues = (await store.queues(address, topic, options)).filter(({ queue }) => !only || queue.queueId === only.queueId);
     return mapConcurrently(queues, (stored) => rangeOf(address, stored));
   });
-  return scan.run(ranges);
+  return scan.run({ ...ranges, ...noticesOf(ranges.notices, notices) });
 }

@@ -4,8 +4,8 @@ import { Page, Panel } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import { cardHeight, FailureCard, useIsNarrow } from '../../components/narrow.js';
 import { SearchTable } from '../../components/search-table.js';
-import { Badge, Notice } from '../../components/status.js';
-import type { MessageRow, TopicRow } from '../../api/contract.js';
+import { Badge } from '../../components/status.js';
+import type { FoundRow, MessageRow, TopicRow } from '../../api/contract.js';
 import { polling, useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
 import { messageKey, useMessageColumns } from '../../message/message-columns.js';
@@ -55,11 +55,11 @@ function useListColumns(columns: Column<MessageRow>[], topic?: Column<MessageRow
 }
 
 function Found({ idOrKey }: { idOrKey: string }) {
-  const { t, format } = useI18n();
+  const { t } = useI18n();
   const query = useApi('GET messages/find', { idOrKey }, polling.never);
   const { stored, tag, keys, body } = useMessageColumns();
   const { topic } = useColumns();
-  const where: Column<MessageRow> = {
+  const where: Column<FoundRow> = {
     ...topic,
     width: 240,
     render: (row) => {
@@ -70,7 +70,10 @@ function Found({ idOrKey }: { idOrKey: string }) {
           {group}
         </>
       ) : (
-        topic.render?.(row)
+        <>
+          {row.delay && <Badge tone="info">{t.messages.delayed}</Badge>}
+          {topic.render?.(row)}
+        </>
       );
     },
   };
@@ -79,11 +82,8 @@ function Found({ idOrKey }: { idOrKey: string }) {
     <>
       <Panel>
         <Loaded query={query}>
-          {({ messages, skippedTopics }) => (
-            <>
-              {skippedTopics > 0 && <Notice tone="warning" title={t.messages.skippedTopics(format.number(skippedTopics))} />}
-              <DataTable label={t.pages.messages} rows={messages} columns={columns} rowKey={messageKey} empty={t.messages.notFound} />
-            </>
+          {({ messages }) => (
+            <DataTable label={t.pages.messages} rows={messages} columns={columns} rowKey={messageKey} empty={t.messages.notFound} />
           )}
         </Loaded>
       </Panel>

@@ -114,13 +114,8 @@ export function StoryPanel({ idOrKey }: { idOrKey: string }) {
   return (
     <Panel title={t.story.title} actions={refresh}>
       <Loaded query={query}>
-        {({ messages, truncated, unsearched }) => (
+        {({ messages, unsearched }) => (
           <>
-            {truncated && (
-              <Notice tone="warning" title={t.story.truncated}>
-                {t.story.truncatedAdvice}
-              </Notice>
-            )}
             <div className="story">{messages.length > 0 ? <Branches messages={messages} /> : <Empty>{t.messages.notFound}</Empty>}</div>
             {unsearched.length > 0 && <Unsearched unsearched={unsearched} />}
           </>
