@@ -18,6 +18,8 @@ interface BrokerFigures {
   readonly diskRatio?: number;
   /** Why the store is suspect. */
   readonly storeProblem?: string;
+  /** Why the broker accepts no messages, followed by the remedy. */
+  readonly refusal?: string;
   readonly commitLogBytes?: number;
   readonly inRate: number;
   readonly outRate: number;

@@ -82,7 +82,7 @@ export class StoreParts {
   readonly scrub: ScrubLoop;
   /** Only with failover, where another replica can replace a lost segment. */
   private readonly startMark: LogStartMark | undefined;
-  private readonly suspicion: StoreSuspicion;
+  readonly suspicion: StoreSuspicion;
   /** The end of the log as a crash has left it; 0 after a clean shutdown. The confirm offset of these records may be too low. */
   crashEnd = 0;
   /** When the last record before a crash was stored; undefined after a clean shutdown. */

@@ -9,6 +9,7 @@ import { address, name } from '../definition/values.js';
 import { expiredBacklogs } from './expired-backlogs.js';
 import { incompleteReplicas } from './incomplete-replicas.js';
 import { askBrokers, findRoute, groupOption, topicOption } from './lookups.js';
+import { refusingBrokers } from './refusing-brokers.js';
 import { dateOf, placeOf, sortedBy, sortedByName, sortedByQueue } from './rows.js';
 import { waitingSlaves } from './waiting-slaves.js';
 
@@ -119,7 +120,7 @@ async function problemRows(session: Session, group: string) {
 const problems = defineCommand({
   name: 'problems',
   summary:
-    'List the problems that running applications report through their consumers, expired backlogs, abandoned transactions, and incomplete or waiting replicas',
+    'List brokers that refuse messages, the problems that running applications report through their consumers, expired backlogs, abandoned transactions, and incomplete or waiting replicas',
   options: { consumerGroup: optional('g', name, 'ask only the consumers of this group') },
   async run({ consumerGroup }, session) {
     const { catalog } = session.admin;
@@ -129,6 +130,7 @@ const problems = defineCommand({
     const abandoned = consumerGroup === undefined ? session.itemsOf(await abandonedTransactions(session.admin)) : [];
     // Each consumer of a process reports the problems that concern the whole application.
     return [
+      ...(consumerGroup === undefined ? await refusingBrokers(session) : []),
       ...new Map(rows.flat().map((row) => [JSON.stringify(row), row])).values(),
       ...abandoned.map(({ kind, text }) => ({ kind, text })),
       ...(await expiredBacklogs(session, consumerGroup)),

@@ -129,6 +129,7 @@ export class BrokerMonitor {
         startedAt: reported.bootTimestamp,
         diskRatio: reported.diskUsedRatio,
         ...(storeProblem !== '' && { storeProblem }),
+        refusal: reported.refusal,
         commitLogBytes: reported.commitLogBytes,
         inRate: rounded(reported.putPerSecond),
         outRate: rounded(reported.getPerSecond),

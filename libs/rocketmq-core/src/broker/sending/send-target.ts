@@ -35,6 +35,12 @@ export interface SendTargetOptions {
   };
 }
 
+/** Why sends are refused before `startAcceptSendRequestTimeStamp`. */
+export function earlySendProblem(settings: { readonly startAcceptSendRequestTimeStamp: number }, clock: Clock): string | undefined {
+  const startMs = settings.startAcceptSendRequestTimeStamp;
+  return startMs > 0 && clock.now() < startMs ? `the broker does not accept messages until ${new Date(startMs).toISOString()}` : undefined;
+}
+
 /**
  * Finds the topic and the queue of a send. Creates the topic when it is missing and the settings allow that. As Java:
  * AbstractSendMessageProcessor.msgCheck.
@@ -56,12 +62,8 @@ export function sendTargetFinder({ topics, retryTopicOf, clock, random, settings
 
   return (header) => {
     const name = need(header, 'topic');
-    if (settings.startAcceptSendRequestTimeStamp > 0 && clock.now() < settings.startAcceptSendRequestTimeStamp) {
-      throw new RequestRejected(
-        ResponseCode.SYSTEM_ERROR,
-        `the broker does not accept messages until ${new Date(settings.startAcceptSendRequestTimeStamp).toISOString()}`,
-      );
-    }
+    const tooEarly = earlySendProblem(settings, clock);
+    if (tooEarly !== undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, tooEarly);
     if (!isSendableTopic(name)) throw new RequestRejected(ResponseCode.NO_PERMISSION, `Sending message to topic[${name}] is forbidden.`);
     const topic = isRetryTopic(name) ? retryTopicOf(name, header.unitMode === true) : (topics.find(name) ?? create(name, header));
     if (topic.order && !isWriteable(settings.brokerPermission)) {

@@ -22,6 +22,8 @@ export interface RuntimeInfoSource {
   readonly nowMs: number;
   readonly clockSkewMs: number;
   readonly suspicion: Pick<StoreSuspicion, 'reason' | 'damage'>;
+  /** Why the broker accepts no messages, with the remedy. */
+  readonly refusal?: string | undefined;
   /** Why a promoted slave is not the master yet. */
   readonly waitingForName?: string | undefined;
   readonly active: boolean;
@@ -139,6 +141,7 @@ export function runtimeInfo(source: RuntimeInfoSource): Map<string, string> {
     ['storeSuspect', source.suspicion.reason ?? ''],
     ['storeDamaged', String(source.suspicion.damage !== undefined)],
     ['machineTimestamp', String(source.nowMs + source.clockSkewMs)],
+    ...(source.refusal === undefined ? [] : [['messageRefusal', source.refusal] as const]),
     ...(source.waitingForName === undefined ? [] : [['waitingForName', source.waitingForName] as const]),
     ...(source.expiredBacklogs.length > 0 ? [['expiredBacklogs', JSON.stringify(source.expiredBacklogs)] as const] : []),
   ]);

@@ -25,6 +25,8 @@ export interface BrokerFigures {
   readonly dispatchBehindBytes: number;
   /** Undefined while the store is empty. */
   readonly earliestMessageAt: number | undefined;
+  /** Set while the broker accepts no messages: the cause, followed by the remedy. Apache's brokers and those before 0.11.0 do not report it. */
+  readonly refusal?: string;
   /** Every row as the broker sent it. */
   readonly all: ReadonlyMap<string, string>;
 }
@@ -37,6 +39,7 @@ export function brokerFigures(all: ReadonlyMap<string, string>): BrokerFigures {
   };
   const count = (name: string) => known(name) ?? 0;
   const [diskTotalBytes, diskFreeBytes] = sizesIn(all.get('commitLogDirCapacity') ?? '');
+  const refusal = all.get('messageRefusal');
   return {
     version: all.get('brokerVersionDesc') ?? '',
     bootTimestamp: count('bootTimestamp'),
@@ -54,6 +57,7 @@ export function brokerFigures(all: ReadonlyMap<string, string>): BrokerFigures {
     commitLogBytes: count('commitLogMaxOffset') - count('commitLogMinOffset'),
     dispatchBehindBytes: count('dispatchBehindBytes'),
     earliestMessageAt: known('earliestMessageTimeStamp'),
+    ...(refusal !== undefined && { refusal }),
     all,
   };
 }

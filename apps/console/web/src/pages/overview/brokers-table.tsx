@@ -21,11 +21,12 @@ export const isUp = ({ failure }: BrokerRow) => failure === undefined || failure
 
 function State(broker: BrokerRow) {
   const { t } = useI18n();
-  const problem = broker.figures?.storeProblem;
+  const { refusal, storeProblem } = broker.figures ?? {};
+  const problem = refusal ?? storeProblem;
   if (problem !== undefined)
     return (
       <span title={problem}>
-        <Badge tone="bad">{t.overview.suspect}</Badge>
+        <Badge tone="bad">{refusal === undefined ? t.overview.suspect : t.overview.refusing}</Badge>
       </span>
     );
   if (isUp(broker)) return <Badge tone="good">{t.overview.up}</Badge>;
@@ -41,7 +42,7 @@ export function BrokersTable({ brokers }: { brokers: readonly BrokerRow[] }) {
       value: (row) => `${row.cluster} / ${row.brokerName}`,
       render: (row) => <a href={href('overview', { broker: row.address })}>{row.brokerName}</a>,
     },
-    { title: t.terms.state, width: 90, render: (row) => <State {...row} /> },
+    { title: t.terms.state, width: 100, render: (row) => <State {...row} /> },
     { title: t.overview.role, width: 90, value: (row) => t.overview[row.role] },
     { title: t.terms.address, value: (row) => row.address },
     { title: t.terms.version, width: 175, value: (row) => row.figures?.version },

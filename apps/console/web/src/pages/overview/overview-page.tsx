@@ -109,8 +109,14 @@ function Totals({ brokers }: Overview) {
   );
 }
 
-function BrokerNotice({ broker: { brokerName, address, failure }, brokers }: Overview & { broker: BrokerRow }) {
+function BrokerNotice({ broker: { brokerName, address, role, figures, failure }, brokers }: Overview & { broker: BrokerRow }) {
   const { t } = useI18n();
+  if (figures?.refusal !== undefined)
+    return (
+      <Notice tone="bad" title={role === 'master' ? t.overview.refuses(brokerName) : t.overview.slaveRefuses(brokerName, address)}>
+        <p className="sentence">{figures.refusal}.</p>
+      </Notice>
+    );
   if (failure === undefined || failure.code === 'no-permission') return null;
   const isUnreachable = failure.code === 'broker-unreachable';
   const master = brokers.find((other) => other.brokerName === brokerName && other.role === 'master' && isUp(other));

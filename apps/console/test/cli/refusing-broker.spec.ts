@@ -1,0 +1,139 @@
+import { Broker, type BrokerConfig } from 'rocketmq-core/broker';
+import { ClientInstance } from 'rocketmq-core/client';
+import { NameServer } from 'rocketmq-core/namesrv';
+import { eventually, freeListenPort, MemoryFileSystem } from 'rocketmq-core/testing';
+import { jsonRows, runLine } from './terminal.js';
+
+const SEGMENT_SIZE = 1 << 16;
+const small = { mappedFileSizeCommitLog: SEGMENT_SIZE, maxHashSlotNum: 100, maxIndexNum: 1000, timerWheelEnable: false };
+const cleanups: (() => unknown)[] = [];
+let namesrvAddr: string;
+let client: ClientInstance;
+
+async function startBroker(config: Partial<BrokerConfig> = {}) {
+  const files = new MemoryFileSystem();
+  const broker = new Broker({ config: { ...small, listenPort: 0, storePathRootDir: '/store', namesrvAddr, ...config }, files });
+  cleanups.push(() => broker.stop(0));
+  await broker.start();
+  return { broker, files };
+}
+
+/** @returns a function that sends a message, and resolves to its status or its error */
+async function startSending() {
+  await client.admin().topics.createOrUpdate({ topic: 'orders', readQueueNums: 1, writeQueueNums: 1 });
+  const producer = client.producer({ group: 'shop', retryTimesWhenSendFailed: 0 });
+  await producer.start();
+  return (size = 1) => producer.send({ topic: 'orders', body: Buffer.alloc(size) }).then(({ status }) => status, String);
+}
+
+const problems = () => jsonRows('problems', { env: { NAMESRV_ADDR: namesrvAddr } });
+const problemsEnd = () => eventually('the end of the problem', problems, (rows) => rows.length === 0, { pauseMs: 500 });
+
+async function expectProblem(text: RegExp): Promise<void> {
+  const rows = await eventually('a problem', problems, ({ length }) => length > 0, { pauseMs: 500 });
+  expect(rows).toEqual([{ kind: 'not-accepting', text: expect.stringMatching(text) as unknown }]);
+}
+
+beforeEach(async () => {
+  const nameServer = new NameServer({ config: { listenPort: 0 }, files: new MemoryFileSystem() });
+  await nameServer.start();
+  namesrvAddr = nameServer.address;
+  client = new ClientInstance({ namesrvAddr });
+  await client.start();
+  cleanups.push(() => nameServer.stop(0));
+});
+
+afterEach(async () => {
+  await client.shutdown();
+  for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+});
+
+describe('a broker that refuses messages', () => {
+  it('is reported with its remedy by the command and the admin client while its disk is full', async () => {
+    const { broker, files } = await startBroker();
+    const send = await startSending();
+    expect([await send(), await problems()]).toEqual(['SEND_OK', []]);
+    files.space = { total: 100, free: 7 };
+    await expectProblem(new RegExp(`master of broker-a at ${broker.address} refuses messages: .* is full: 93.0 % used. Free some space`));
+    const { refusal = 'no refusal' } = await client.admin().cluster.figures(broker.address);
+    expect(await send()).toContain(refusal);
+    const printed = await runLine('problems', { env: { NAMESRV_ADDR: namesrvAddr } });
+    expect(printed).toMatchObject({ code: 0, stdout: expect.stringMatching(/not-accepting .* Free some space/) as unknown });
+    files.space = { total: 100, free: 50 };
+    await problemsEnd();
+    expect(await send()).toBe('SEND_OK');
+  });
+
+  it('is reported until its read-only disk is writable, without a further send', async () => {
+    const { files } = await startBroker();
+    const send = await startSending();
+    files.fault = ({ kind }) => (kind === 'write' ? 'EROFS' : undefined);
+    expect(await send()).toContain('EROFS');
+    await expectProblem(/cannot write: .*EROFS. Make the disk writable/);
+    files.fault = undefined;
+    expect([await problems(), await send()]).toEqual([[], 'SEND_OK']);
+  });
+
+  it('is reported before the first send if another write has found the disk read-only', async () => {
+    const { files } = await startBroker();
+    files.fault = ({ kind }) => (kind === 'write' ? 'EROFS' : undefined);
+    await expect(client.admin().topics.createOrUpdate({ topic: 'invoices' })).rejects.toThrow('failed to save');
+    await expectProblem(/cannot write: .*EROFS/);
+    files.fault = undefined;
+    expect(await problems()).toEqual([]);
+  });
+
+  it('is reported while it cannot create the next segment of its log', async () => {
+    const { files } = await startBroker();
+    const send = await startSending();
+    const size = 3000;
+    files.fault = ({ path }) => (/commitlog\/0*[1-9]/.test(path) ? 'EACCES' : undefined);
+    await eventually(
+      'a refused send',
+      () => send(size),
+      (result) => result.includes('EACCES'),
+      { pauseMs: 0 },
+    );
+    await expectProblem(/cannot write: .*EACCES/);
+    files.fault = undefined;
+    expect([await problems(), await send(size)]).toEqual([[], 'SEND_OK']);
+  });
+
+  it('is reported while a sync hangs, and for good after a sync has failed', async () => {
+    const { files } = await startBroker({ flushDiskType: 'SYNC_FLUSH', syncFlushTimeout: 100 });
+    const send = await startSending();
+    const release = files.holdSyncs();
+    cleanups.push(release);
+    expect(await send()).toBe('FLUSH_DISK_TIMEOUT');
+    await expectProblem(/the disk has blocked writes/);
+    expect(await send()).toContain('busy');
+    release();
+    await problemsEnd();
+    files.fault = ({ kind }) => (kind === 'sync' ? 'EIO' : undefined);
+    expect(await send()).toContain('EIO');
+    files.fault = undefined;
+    await expectProblem(/the store has failed: .*EIO.* restart the broker/);
+  });
+
+  it('is reported while it lacks a slave, and so is a slave only while its disk is full', async () => {
+    await startBroker({ brokerRole: 'SYNC_MASTER', inSyncReplicas: 2, totalReplicas: 2, haListenPort: await freeListenPort() });
+    const send = await startSending();
+    expect(await send()).toContain('in sync');
+    await expectProblem(/master of broker-a .* in sync.*\. Start the missing slaves/);
+    const { files } = await startBroker({ brokerRole: 'SLAVE', brokerId: 1, brokerPermission: 4 });
+    await problemsEnd();
+    expect(await send()).toBe('SEND_OK');
+    files.space = { total: 100, free: 1 };
+    await eventually('the problem of the slave', problems, (rows) =>
+      rows.some(({ text }) => /slave of broker-a .* is full/.test(String(text))),
+    );
+  });
+
+  it.each([
+    [{ brokerPermission: 4 }, /forbidden by brokerPermission=4. Set brokerPermission=6/],
+    [{ startAcceptSendRequestTimeStamp: Date.UTC(2100, 0) }, /until 2100-01-01.* remove startAcceptSendRequestTimeStamp/],
+  ])('is reported with the setting %j', async (config, text) => {
+    await startBroker(config);
+    await expectProblem(text);
+  });
+});
