@@ -47,6 +47,8 @@ interface Subscription {
 interface GroupMember extends ClientRow {
   /** Missing when the consumer does not report them. */
   readonly subscriptions?: readonly Subscription[];
+  /** How often it retries a failed message; `group` if the group's setting applies. Missing when the consumer does not report it. */
+  readonly retryLimit?: number | 'group';
 }
 
 export interface GroupDetail extends PartialResult {

@@ -320,6 +320,8 @@ describe('the page of the console', () => {
       consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
       persistConsumerOffsetIntervalMs: 100,
       orderly: true,
+      // The message has failed too seldom to be reported as a problem.
+      suspendCurrentQueueTimeMs: 30_000,
       onMessage: ({ keys }) => (keys[0] === 'entry-1' ? { retry: true, reason: 'the account is <closed>' } : undefined),
     });
     cleanups.push(() => consumer.shutdown());
@@ -330,6 +332,7 @@ describe('the page of the console', () => {
     await viewer.click('?', viewer.rows('Failing groups', /ledger.*the account is <closed>/));
     await viewer.sees('a failing message blocks its queue');
     await viewer.sees('Last failure: attempt');
+    expect(await viewer.page.locator('.notice').count()).toBe(1);
     await viewer.screenshot('ordered-failure');
     await viewer.click('1', viewer.rows('Queues', 'entries'));
     await viewer.dialog.getByText('entry-1', { exact: true }).waitFor();
@@ -386,7 +389,7 @@ describe('the page of the console', () => {
     await viewer.sees(`Start a name server at ${namesrvAddr}`);
     await viewer.screenshot('no-name-server');
     await startNameServer(port);
-    await viewer.sees(`rocketmq-broker -n '${namesrvAddr}'`);
+    await viewer.sees(`npx --no-install rocketmq-broker -n "${namesrvAddr}"`);
     await viewer.screenshot('no-broker');
     await startBroker(namesrvAddr);
     await viewer.seesColumn('Brokers', 'State', ['Up']);

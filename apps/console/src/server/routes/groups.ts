@@ -110,6 +110,7 @@ async function describeGroup(view: ClusterView, group: string): Promise<GroupDet
       ...member,
       language,
       subscriptions: report && withoutRetries(report.subscriptions),
+      retryLimit: report?.retryLimit,
     })),
     reported: merged(reportedBy(group, members.items)),
     subscriptions: withoutRetries(members.subscriptions),

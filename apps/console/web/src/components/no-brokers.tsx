@@ -8,7 +8,7 @@ export function NoBrokers() {
   return (
     <Notice tone="warning" title={t.overview.noBrokers}>
       <p>{t.advice.startBroker}</p>
-      <pre>{`rocketmq-broker -n '${nameServers.join(';')}'`}</pre>
+      <pre>{`npx --no-install rocketmq-broker -n "${nameServers.join(';')}"`}</pre>
     </Notice>
   );
 }

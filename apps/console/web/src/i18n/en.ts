@@ -109,10 +109,11 @@ export const en = {
     'console-unreachable': 'The console is not responding',
   },
   advice: {
-    nameServer: (addresses: string) => `Start a name server at ${addresses}, or start the console with a different address (-n host:9876).`,
+    nameServer: (addresses: string) =>
+      `Start a name server at ${addresses}, or check the address and the TLS settings that the console uses for it.`,
     broker: 'Check that the broker is running and that the console can reach the address it registers (brokerIP1).',
     console: 'Check your network connection and make sure that the console process is running.',
-    startBroker: 'Start a broker and point it at the name server. It will appear here within a few seconds.',
+    startBroker: 'Start a broker in a project that has the package rocketmq-broker. It will appear here within a few seconds.',
     contradictions: 'The group may miss messages. Give all members the same subscriptions, or split them into separate groups.',
     accessControl:
       'To manage users here, set authenticationEnabled, authorizationEnabled and initAuthenticationUser in broker.conf and restart the brokers.',
@@ -142,6 +143,7 @@ export const en = {
     replaced: 'Replaced',
     suspect: 'Suspect',
     refusing: 'Refusing',
+    refusingCount: (count: number) => `${count} refusing messages`,
     uptime: 'Uptime',
     disk: 'Disk',
     greatestLag: 'Greatest lag',
@@ -196,6 +198,10 @@ export const en = {
     clustering: 'Clustering',
     broadcasting: 'Broadcasting',
     maxRetries: 'Max retries',
+    unlimited: 'Unlimited',
+    setByListener: 'set by the listener',
+    unlessSetByListener: 'unless the listener sets it',
+    ago: (duration: string) => `${duration} ago`,
     maxRetriesHint: 'If a consumer sets maxReconsumeTimes, that value takes precedence.',
     consumeEnable: 'Deliver messages to this group',
     paused: 'Delivery to this group is paused',

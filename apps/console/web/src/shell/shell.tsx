@@ -1,7 +1,7 @@
 import { EyeOutlined, LogoutOutlined } from '@ant-design/icons';
 import { useQueryClient } from '@tanstack/react-query';
 import { App } from 'antd';
-import { lazy, type ReactNode, Suspense, useRef } from 'react';
+import { lazy, type ReactNode, Suspense, useEffect, useRef } from 'react';
 import { Loaded, Loading } from '../components/loaded.js';
 import { Notice } from '../components/status.js';
 import { call, codeOf } from '../api/call.js';
@@ -76,9 +76,30 @@ function CurrentPage({ session }: { session: SessionInfo }) {
   );
 }
 
-export function Shell({ preferences }: { preferences: ReactNode }) {
+/** On a phone the tabs scroll sideways, and the current one moves to the middle. */
+function Tabs({ onChoice }: { onChoice: () => void }) {
   const { t } = useI18n();
   const { page } = useRoute();
+  const nav = useRef<HTMLElement>(null);
+  useEffect(() => {
+    // `scrollIntoView` would also scroll the page, and move the point at which the Tab key starts.
+    const tab = nav.current?.querySelector('[aria-current]')?.getBoundingClientRect();
+    if (tab) nav.current?.scrollBy({ left: tab.left + tab.width / 2 - innerWidth / 2 });
+  }, [page, t]);
+  return (
+    <nav ref={nav}>
+      {pages.map(({ name, Icon }) => (
+        <a key={name} href={href(name)} aria-current={name === page ? 'page' : undefined} onClick={onChoice}>
+          <Icon aria-hidden />
+          {t.pages[name]}
+        </a>
+      ))}
+    </nav>
+  );
+}
+
+export function Shell({ preferences }: { preferences: ReactNode }) {
+  const { t } = useI18n();
   const session = useApi('GET session', {}, polling.never);
   const main = useRef<HTMLElement>(null);
   const focusMain = () => main.current?.focus();
@@ -93,14 +114,7 @@ export function Shell({ preferences }: { preferences: ReactNode }) {
           RocketMQ
         </div>
         <FindBox />
-        <nav>
-          {pages.map(({ name, Icon }) => (
-            <a key={name} href={href(name)} aria-current={name === page ? 'page' : undefined} onClick={focusMain}>
-              <Icon aria-hidden />
-              {t.pages[name]}
-            </a>
-          ))}
-        </nav>
+        <Tabs onChoice={focusMain} />
         <div className="sidebar-footer">
           {session.data && <SessionStatus {...session.data} />}
           {preferences}

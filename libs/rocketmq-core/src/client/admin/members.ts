@@ -10,6 +10,7 @@ import {
   versionName,
 } from '../../protocol/index.js';
 import { type ApplicationProblem, problemsIn } from '../application-problems.js';
+import { retryLimitIn } from '../consumer/members/member-report.js';
 import { isCallRefused } from '../errors.js';
 import { type LastFailure, lastFailureIn } from '../last-failure.js';
 import { compareQueues, compareText } from '../message-queues.js';
@@ -54,6 +55,8 @@ export interface MemberReport {
   readonly lastFailure?: LastFailure;
   /** The problems of this group and of the whole application, if there are any. Only our push consumers report them. */
   readonly problems?: readonly ApplicationProblem[];
+  /** How often the member retries a failed message, or `group` if the group's `retryMaxTimes` applies. Only push consumers report it. */
+  readonly retryLimit?: number | 'group';
   readonly isOrderly: boolean;
 }
 
@@ -166,6 +169,7 @@ export class MemberAdmin {
       const failedTopics = [...statusTable].flatMap(([topic, { consumeFailedTPS }]) => (consumeFailedTPS > 0 ? [topic] : []));
       const lastFailure = lastFailureIn(properties);
       const problems = problemsIn(properties);
+      const retryLimit = retryLimitIn(properties);
       return [
         {
           subscriptions,
@@ -174,6 +178,7 @@ export class MemberAdmin {
           ...(failedTopics.length > 0 && { failedTopics }),
           ...(lastFailure && { lastFailure }),
           ...(problems.length > 0 && { problems }),
+          ...(retryLimit !== undefined && { retryLimit }),
           isOrderly: properties.get('PROP_CONSUMEORDERLY') === 'true',
         },
       ];

@@ -17,6 +17,7 @@ import { MessageDrawer } from '../../message/message-drawer.js';
 import { RetriesPanel } from '../../message/waiting-panel.js';
 import { href, useRoute } from '../../navigation/route.js';
 import { DeleteGroup, EditGroup, Unblock } from './group-dialogs.js';
+import { MaxRetries } from './max-retries.js';
 import { ResetOffsets } from './reset-offsets.js';
 
 /** Opens the first message that the group has not consumed. */
@@ -26,18 +27,30 @@ function ConsumerOffset({ consumerOffset, lag, ...queue }: GroupQueue) {
   return lag > 0 ? <a href={hrefWith({ message: messageKey({ place: { ...queue, queueOffset: consumerOffset } }) })}>{text}</a> : text;
 }
 
+function ConsumedUpTo({ lastConsumedAt: at }: GroupQueue) {
+  const { t, format } = useI18n();
+  return at === undefined ? '–' : <span title={format.time(at)}>{t.groups.ago(format.duration(Date.now() - at))}</span>;
+}
+
+/** In a narrow column, a client id continues on a second line after its host and process. */
+const ClientId = ({ text }: { text: string }) => (
+  <span className="two-lines muted">{text.split('#').flatMap((part, at) => (at === 0 ? part : [<wbr key={part} />, `#${part}`]))}</span>
+);
+
+/** The widths add up to the space that a screen of 1280 pixels leaves. */
 function Queues({ queues }: GroupDetail) {
   const { t } = useI18n();
-  const { topic, queue, lag, number, time } = useColumns();
+  const { topic, queue, lag, number } = useColumns();
+  const memberOf = (row: GroupQueue) => row.clientId ?? (row.isShared ? t.groups.allMembers : undefined);
   const columns: Column<GroupQueue>[] = [
     topic,
-    { ...queue, width: 120 },
-    lag(queues),
-    number(t.groups.inFlight, (row) => row.inFlight, 90),
-    { ...number(t.groups.consumerOffset, (row: GroupQueue) => row.consumerOffset, 130), render: (row) => <ConsumerOffset {...row} /> },
-    number(t.groups.brokerOffset, (row) => row.brokerOffset),
-    time(t.groups.consumedUpTo, (row) => row.lastConsumedAt),
-    { title: t.groups.member, value: (row) => row.clientId ?? (row.isShared ? t.groups.allMembers : undefined) },
+    { ...queue, width: 115 },
+    { ...lag(queues), width: 145 },
+    number(t.groups.inFlight, (row) => row.inFlight, 80),
+    { ...number(t.groups.consumerOffset, (row: GroupQueue) => row.consumerOffset, 120), render: (row) => <ConsumerOffset {...row} /> },
+    number(t.groups.brokerOffset, (row) => row.brokerOffset, 110),
+    { title: t.groups.consumedUpTo, width: 125, value: (row) => row.lastConsumedAt, render: (row) => <ConsumedUpTo {...row} /> },
+    { title: t.groups.member, value: memberOf, render: (row) => <ClientId text={memberOf(row) ?? '–'} /> },
   ];
   return (
     <Panel title={t.terms.queues}>
@@ -89,24 +102,42 @@ function Subscriptions({ subscriptions, members, contradictions }: GroupDetail) 
   );
 }
 
-function UncountedFailures({ inConsumers, lastFailure, retriedAt }: Partial<FailingGroup>) {
+/** At most one notice, and none for a failure that the reported problems already describe. */
+function UncountedFailures({ inConsumers, lastFailure, retriedAt, reported = [] }: Partial<FailingGroup> & Pick<GroupDetail, 'reported'>) {
   const { t, format } = useI18n();
+  const hint = inConsumers && (inConsumers.isOrderly ? t.failures.inOrder : t.failures.firstPause);
+  if (lastFailure) {
+    const { messageId, attempt, failedAt, reason } = lastFailure;
+    if (reported.some((problem) => problem.messageId === messageId)) return null;
+    return (
+      <Notice tone="bad" title={t.failures.lastFailure(messageId, attempt, format.time(failedAt))}>
+        <p>{reason ?? t.failures.onlyInLog}</p>
+        {hint && <p className="muted">{hint}</p>}
+      </Notice>
+    );
+  }
+  if (reported.some(({ messageId }) => messageId !== undefined)) return null;
+  if (inConsumers)
+    return (
+      <Notice tone="warning" title={t.failures.inConsumers(inConsumers.topics.join(', '))}>
+        {hint}
+      </Notice>
+    );
+  if (retriedAt === undefined) return null;
+  return (
+    <Notice tone="warning" title={t.failures.retriedAt(format.time(retriedAt))}>
+      {t.failures.unreported}
+    </Notice>
+  );
+}
+
+function MemberCount({ members, messageModel }: GroupDetail) {
+  const { t } = useI18n();
   return (
     <>
-      {lastFailure && (
-        <Notice tone="bad" title={t.failures.lastFailure(lastFailure.messageId, lastFailure.attempt, format.time(lastFailure.failedAt))}>
-          {lastFailure.reason ?? t.failures.onlyInLog}
-        </Notice>
-      )}
-      {inConsumers && (
-        <Notice tone="warning" title={t.failures.inConsumers(inConsumers.topics.join(', '))}>
-          {inConsumers.isOrderly ? t.failures.inOrder : t.failures.firstPause}
-        </Notice>
-      )}
-      {retriedAt !== undefined && (
-        <Notice tone="warning" title={t.failures.retriedAt(format.time(retriedAt))}>
-          {t.failures.unreported}
-        </Notice>
+      {members.length}
+      {messageModel && (
+        <small title={t.groups.model}>{messageModel === 'BROADCASTING' ? t.groups.broadcasting : t.groups.clustering}</small>
       )}
     </>
   );
@@ -127,16 +158,15 @@ function Detail(detail: GroupDetail) {
       )}
       {settings?.consumeEnable === false && <Notice tone="warning" title={t.groups.paused} />}
       <ReportedProblems problems={detail.reported} repair={(problem) => <Unblock problem={problem} />} />
-      <UncountedFailures {...failures.byGroup.get(group)} />
+      <UncountedFailures {...failures.byGroup.get(group)} reported={detail.reported} />
       <Figures
         entries={[
           [t.terms.lag, <Count value={detail.lag} />],
           [t.failures.retrying, failures.figure(group, 'retrying')],
           [t.pages['dead-letters'], failures.figure(group, 'deadLetters')],
           [t.groups.inFlight, <Count value={detail.inFlight} />],
-          [t.groups.members, members.length],
-          [t.groups.maxRetries, settings?.retryMaxTimes],
-          [t.groups.model, detail.messageModel && (detail.messageModel === 'BROADCASTING' ? t.groups.broadcasting : t.groups.clustering)],
+          [t.groups.members, <MemberCount {...detail} />],
+          [t.groups.maxRetries, <MaxRetries {...detail} />],
         ]}
       />
       {Boolean(failures.byGroup.get(group)?.retrying) && <RetriesPanel group={group} />}

@@ -42,19 +42,19 @@ export function BrokersTable({ brokers }: { brokers: readonly BrokerRow[] }) {
       value: (row) => `${row.cluster} / ${row.brokerName}`,
       render: (row) => <a href={href('overview', { broker: row.address })}>{row.brokerName}</a>,
     },
-    { title: t.terms.state, width: 100, render: (row) => <State {...row} /> },
-    { title: t.overview.role, width: 90, value: (row) => t.overview[row.role] },
-    { title: t.terms.address, value: (row) => row.address },
-    { title: t.terms.version, width: 175, value: (row) => row.figures?.version },
-    { title: t.overview.uptime, width: 95, render: ({ figures }) => format.duration(figures?.startedAt && Date.now() - figures.startedAt) },
+    { title: t.terms.state, width: 95, render: (row) => <State {...row} /> },
     {
       title: t.overview.disk,
-      width: 130,
+      width: 125,
       value: (row) => row.figures?.diskRatio,
       render: (row) => <DiskUse ratio={row.figures?.diskRatio} />,
     },
-    number(t.overview.inRate, (row) => row.figures?.inRate, 95),
-    number(t.overview.outRate, (row) => row.figures?.outRate, 95),
+    { title: t.overview.role, width: 85, value: (row) => t.overview[row.role] },
+    { title: t.terms.address, value: (row) => row.address },
+    { title: t.terms.version, width: 165, value: (row) => row.figures?.version },
+    { title: t.overview.uptime, width: 80, render: ({ figures }) => format.duration(figures?.startedAt && Date.now() - figures.startedAt) },
+    number(t.overview.inRate, (row) => row.figures?.inRate, 80),
+    number(t.overview.outRate, (row) => row.figures?.outRate, 80),
   ];
   return <DataTable label={t.terms.brokers} rows={brokers} columns={columns} rowKey={(row) => `${row.brokerName} ${row.address}`} />;
 }

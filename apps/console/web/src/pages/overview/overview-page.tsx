@@ -96,10 +96,17 @@ function Totals({ brokers }: Overview) {
   const running = brokers.filter((broker) => broker.figures);
   // A slave receives copies of messages that its master has counted.
   const masters = running.filter((broker) => broker.role === 'master');
+  const refusingCount = brokers.filter(({ figures }) => figures?.refusal !== undefined).length;
+  const up = (
+    <>
+      {brokers.filter(isUp).length} / {brokers.length}
+      {refusingCount > 0 && <small>{t.overview.refusingCount(refusingCount)}</small>}
+    </>
+  );
   return (
     <Figures
       entries={[
-        [t.overview.brokersUp, `${brokers.filter(isUp).length} / ${brokers.length}`],
+        [t.overview.brokersUp, up],
         [t.overview.inRate, format.number(total(masters, 'inRate'))],
         [t.overview.outRate, format.number(total(running, 'outRate'))],
         [t.overview.inToday, format.number(total(masters, 'inToday'))],

@@ -1,5 +1,6 @@
 import { INT32_MAX } from '../../../base/index.js';
 import { type ConsumerRunningInfo, FORWARD_POLLING } from '../../../protocol/index.js';
+import { RECONSUME_TIMES } from '../push/delivery/next-delivery.js';
 import { MemberSubscriptions } from './member-subscriptions.js';
 
 /** What another member says about itself in response to GET_CONSUMER_RUNNING_INFO. */
@@ -26,12 +27,14 @@ export interface MemberReport {
 /** As Java: DefaultMQPushConsumer.consumeTimeout. */
 const CONSUME_TIMEOUT_MINUTES = 15;
 
+const isJavaClient = (properties: ConsumerRunningInfo['properties']) => properties.has('consumeThreadMin');
+
 /** Java's consumer reports each of its fields as a property. As Java: DefaultMQPushConsumerImpl.consumerRunningInfo. */
 export function memberReport({ properties, subscriptionSet }: Pick<ConsumerRunningInfo, 'properties' | 'subscriptionSet'>): MemberReport {
   const numberOf = (name: string) => (/^\d{1,10}$/.test(properties.get(name) ?? '') ? Number(properties.get(name)) : undefined);
   const type = properties.get('PROP_CONSUME_TYPE');
   const isOrderly = properties.get('PROP_CONSUMEORDERLY') === 'true';
-  const isJava = properties.has('consumeThreadMin');
+  const isJava = isJavaClient(properties);
   const isOurs = !isJava && properties.has('consumeConcurrentlyMaxSpan');
   return {
     subscriptions: new MemberSubscriptions(subscriptionSet),
@@ -45,4 +48,14 @@ export function memberReport({ properties, subscriptionSet }: Pick<ConsumerRunni
     maxReconsumeTimes: numberOf('maxReconsumeTimes') ?? (isJava && isOrderly ? INT32_MAX : undefined),
     consumeTimeoutMs: (numberOf('consumeTimeout') ?? CONSUME_TIMEOUT_MINUTES) * 60_000,
   };
+}
+
+/** The limit that applies to a push consumer's failed messages, with the defaults of its client. `group` stands for the group's `retryMaxTimes`. */
+export function retryLimitIn(properties: ConsumerRunningInfo['properties']): number | 'group' | undefined {
+  if (!properties.has('maxReconsumeTimes')) return undefined;
+  const { maxReconsumeTimes, isOrderly, pulls } = memberReport({ properties, subscriptionSet: [] });
+  if (properties.get('messageModel') === 'BROADCASTING' && !isOrderly) return 0;
+  // Java's consumer ignores the group's limit when it pulls. When it pops, the limit depends on the kind of broker.
+  if (isJavaClient(properties)) return pulls ? (maxReconsumeTimes ?? RECONSUME_TIMES) : undefined;
+  return maxReconsumeTimes ?? (isOrderly ? RECONSUME_TIMES : 'group');
 }
