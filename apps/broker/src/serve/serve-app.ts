@@ -44,6 +44,7 @@ export function runServe(door: ProcessDoor, startConsole: StartConsole): Promise
       build(given, logger, isGiven) {
         const base = isStandalone(given) ? asStandalone(given) : given;
         const config = innerNamesrvConfig(base, env, logger, namesrvFallbacks(base));
+        checkClientCertificate(base, config);
         const settings = { ...base, namesrvAddr: namesrvAddrOf(base, config, logger) };
         return buildBroker(settings, logger, {
           env,
@@ -81,6 +82,16 @@ function asStandalone(settings: ServeSettings): ServeSettings {
     'tls.client.trustCertPath': settings['tls.client.trustCertPath'] || tlsInEffect(settings)['tls.server.certPath'],
     'tls.client.serverName': settings['tls.client.serverName'] || settings.brokerIP1,
   };
+}
+
+/** Without this check the command would report that it is ready, although no broker ever registers. @throws OperationFailed */
+function checkClientCertificate(settings: ServeSettings, namesrv: NamesrvConfig): void {
+  const outgoing = outgoingTlsOptions(settings, new NodeFileSystem());
+  if (outgoing === undefined || outgoing.cert !== undefined || tlsInEffect(namesrv)['tls.server.need.client.auth'] !== 'require') return;
+  throw new OperationFailed(
+    'refused',
+    'with tls.server.need.client.auth=require, the broker needs a client certificate to reach its own name server: set tls.client.certPath and tls.client.keyPath',
+  );
 }
 
 const localAddress = (bindAddress: string, port: number): string =>

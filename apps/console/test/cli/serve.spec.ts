@@ -149,6 +149,21 @@ describe('rocketmq serve', () => {
     },
   );
 
+  it('names the missing client certificate with mutual TLS, and serves the console with one', async () => {
+    const { cert, private: key } = await generate([{ name: 'commonName', value: 'mq' }], {
+      keyType: 'ec',
+      algorithm: 'sha256',
+      extensions: [{ name: 'subjectAltName', altNames: [{ type: 2, value: 'localhost' }] }],
+    });
+    const lines = ['brokerIP1=localhost', 'tls.server.mode=enforcing', 'tls.server.need.client.auth=require'];
+    const env = { ROCKETMQ_TLS_SERVER_CERT_PATH: cert, ROCKETMQ_TLS_SERVER_KEY_PATH: key, ROCKETMQ_TLS_SERVER_TRUST_CERT_PATH: cert };
+    const { process, end } = await launch(lines, { env });
+    expect([await end, process.stderr]).toEqual([1, expect.stringContaining('set tls.client.certPath and tls.client.keyPath')]);
+    const served = await start(lines, { env: { ...env, ROCKETMQ_TLS_CLIENT_CERT_PATH: cert, ROCKETMQ_TLS_CLIENT_KEY_PATH: key } });
+    expect(JSON.stringify(await new ApiClient(served.console).call('GET overview'))).toContain('diskRatio');
+    expect(served.warnings()).toEqual([]);
+  });
+
   it('lets the console reach a broker whose advertised address leads nowhere from inside', async () => {
     const { console: url } = await start(['brokerIP1=127.0.0.2']);
     expect(JSON.stringify(await new ApiClient(url).call('GET topics'))).toContain('TBW102');
