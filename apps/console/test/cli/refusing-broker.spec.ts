@@ -1,4 +1,4 @@
-import { Broker, type BrokerConfig } from 'rocketmq-core/broker';
+import { Broker, type ReplicaConfig } from 'rocketmq-core/broker';
 import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { eventually, freeListenPort, MemoryFileSystem } from 'rocketmq-core/testing';
@@ -10,7 +10,7 @@ const cleanups: (() => unknown)[] = [];
 let namesrvAddr: string;
 let client: ClientInstance;
 
-async function startBroker(config: Partial<BrokerConfig> = {}) {
+async function startBroker(config: Partial<ReplicaConfig> = {}) {
   const files = new MemoryFileSystem();
   const broker = new Broker({ config: { ...small, listenPort: 0, storePathRootDir: '/store', namesrvAddr, ...config }, files });
   cleanups.push(() => broker.stop(0));
@@ -27,11 +27,17 @@ async function startSending() {
 }
 
 const problems = () => jsonRows('problems', { env: { NAMESRV_ADDR: namesrvAddr } });
-const problemsEnd = () => eventually('the end of the problem', problems, (rows) => rows.length === 0, { pauseMs: 500 });
+const refusals = async () => (await client.admin().cluster.status()).items.flatMap(({ refusal }) => refusal ?? []).join('\n');
+/** Asks the admin client, because each run of the command starts a client of its own. */
+const awaitRefusals = (pattern: RegExp) => eventually(String(pattern), refusals, (text) => pattern.test(text), { pauseMs: 1000 });
+
+async function problemsEnd(): Promise<void> {
+  await awaitRefusals(/^$/);
+  expect(await problems()).toEqual([]);
+}
 
 async function expectProblem(text: RegExp): Promise<void> {
-  const rows = await eventually('a problem', problems, ({ length }) => length > 0, { pauseMs: 500 });
-  expect(rows).toEqual([{ kind: 'not-accepting', text: expect.stringMatching(text) as unknown }]);
+  expect(await problems()).toEqual([{ kind: 'not-accepting', text: expect.stringMatching(text) as unknown }]);
 }
 
 beforeEach(async () => {
@@ -54,6 +60,7 @@ describe('a broker that refuses messages', () => {
     const send = await startSending();
     expect([await send(), await problems()]).toEqual(['SEND_OK', []]);
     files.space = { total: 100, free: 7 };
+    await awaitRefusals(/full/);
     await expectProblem(new RegExp(`master of broker-a at ${broker.address} refuses messages: .* is full: 93.0 % used. Free some space`));
     const { refusal = 'no refusal' } = await client.admin().cluster.figures(broker.address);
     expect(await send()).toContain(refusal);
@@ -105,6 +112,7 @@ describe('a broker that refuses messages', () => {
     const release = files.holdSyncs();
     cleanups.push(release);
     expect(await send()).toBe('FLUSH_DISK_TIMEOUT');
+    await awaitRefusals(/blocked/);
     await expectProblem(/the disk has blocked writes/);
     expect(await send()).toContain('busy');
     release();
@@ -124,9 +132,20 @@ describe('a broker that refuses messages', () => {
     await problemsEnd();
     expect(await send()).toBe('SEND_OK');
     files.space = { total: 100, free: 1 };
-    await eventually('the problem of the slave', problems, (rows) =>
-      rows.some(({ text }) => /slave of broker-a .* is full/.test(String(text))),
-    );
+    await awaitRefusals(/full/);
+    expect(await problems()).toContainEqual({
+      kind: 'not-accepting',
+      text: expect.stringMatching(/slave of broker-a .* is full/) as unknown,
+    });
+  });
+
+  it('is reported after it has stopped, as the broker program does when a sync has failed', async () => {
+    await expectProblem(/^no broker is registered/);
+    const { broker } = await startBroker();
+    await startBroker({ brokerName: 'broker-b' });
+    expect(await problems()).toEqual([]);
+    await broker.stop(1000);
+    await expectProblem(/^broker-a is not running. Find the cause in its log/);
   });
 
   it.each([

@@ -1,15 +1,29 @@
 import { type ApplicationProblem, isNoPermission } from 'rocketmq-core/client';
 import type { Session } from '../definition/session.js';
 
-/** One problem for each broker that accepts no messages. */
-export async function refusingBrokers({ admin, output }: Session): Promise<ApplicationProblem[]> {
+/** A broker program exits after a failed sync, so it cannot report that cause itself. */
+async function absentMasters({ admin }: Session): Promise<string[]> {
+  const { absent, stopped, isEmpty } = await admin.cluster.scope();
+  // A name server keeps no record of a broker that was the only one.
+  if (isEmpty) return ['no broker is registered with the name servers. Start a broker, or find the cause in its log'];
+  return absent.map((set) =>
+    stopped.includes(set)
+      ? `${set.brokerName} is not running. Find the cause in its log and start it, or run "rocketmq broker remove ${set.brokerName} --gone" if it will not return`
+      : `${set.brokerName} has no master. Find the cause in the log of its last master, and start that broker or promote a slave`,
+  );
+}
+
+async function refusals({ admin, output }: Session): Promise<string[]> {
   const { items, failures } = await admin.cluster.status();
   // A user who may see only some groups still gets their problems without a complaint.
   for (const { brokerName, error } of failures)
     if (!isNoPermission(error)) output.note(`${brokerName} was not checked for refusing messages: ${String(error)}`);
   return items.flatMap(({ role, brokerName, address, refusal }) =>
-    refusal === undefined
-      ? []
-      : [{ kind: 'not-accepting', text: `the ${role} of ${brokerName} at ${address} refuses messages: ${refusal}` }],
+    refusal === undefined ? [] : `the ${role} of ${brokerName} at ${address} refuses messages: ${refusal}`,
   );
+}
+
+/** One problem for each broker that accepts no messages. */
+export async function refusingBrokers(session: Session): Promise<ApplicationProblem[]> {
+  return [...(await absentMasters(session)), ...(await refusals(session))].map((text) => ({ kind: 'not-accepting', text }));
 }
