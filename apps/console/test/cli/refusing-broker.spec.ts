@@ -124,7 +124,7 @@ describe('a broker that refuses messages', () => {
   });
 
   it('is reported while it lacks a slave, and so is a slave only while its disk is full', async () => {
-    await startBroker({ brokerRole: 'SYNC_MASTER', inSyncReplicas: 2, totalReplicas: 2, haListenPort: await freeListenPort() });
+    await startBroker({ brokerRole: 'SYNC_MASTER', inSyncReplicas: 2, haListenPort: await freeListenPort() });
     const send = await startSending();
     expect(await send()).toContain('in sync');
     await expectProblem(/master of broker-a .* in sync.*\. Start the missing slaves/);
