@@ -1,9 +1,10 @@
 import { Broker, type BrokerConfig } from '../../src/broker/index.js';
-import { ClientInstance, type PushConsumer, type PushConsumerOptions } from '../../src/client/index.js';
+import { type AdminClient, ClientInstance, type PushConsumer, type PushConsumerOptions } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
+import type { Network } from '../../src/remoting/index.js';
 import { type Logger, silentLogger, sleep, type Timer } from '../../src/runtime/index.js';
 import { MemoryFileSystem } from '../../testing/memory-file-system.js';
-import { MemoryNetwork } from '../../testing/memory-network.js';
+import { calmNetwork, MemoryNetwork } from '../../testing/memory-network.js';
 import { Scheduler, SimulatedProcess } from '../../testing/scheduler.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
 
@@ -11,7 +12,11 @@ const TOPIC = 'orders';
 const GROUP = 'billing';
 const HOST = '10.0.0.1';
 const OTHER_HOST = '10.0.0.2';
+const REMOTE_HOST = '10.0.0.3';
+export const BROKER = `${HOST}:10911`;
 const NAMESRV = `${HOST}:9876`;
+/** Between a remote client and the servers. */
+export const ROUND_TRIP_MS = 2;
 const LEVELS = '10s';
 const POLL_MIN_MS = 2000;
 
@@ -59,7 +64,7 @@ export class SimulatedCluster {
       client,
       clock,
       wait: (ms) => sleep(clock, ms),
-      disconnect: () => client['remoting'].disconnect(`${HOST}:10911`, 'the connection was reset'),
+      disconnect: () => client['remoting'].disconnect(BROKER, 'the connection was reset'),
       kill: () => {
         this.network.kill(HOST, clock);
         // The signal listeners of a simulated process belong to the real one.
@@ -85,6 +90,36 @@ export class SimulatedCluster {
     };
     this.services.push(service);
     return service;
+  }
+
+  /**
+   * The options of a client on a machine of its own, whose round trips all take ROUND_TRIP_MS.
+   * @param sent receives the code of each request that the client writes
+   */
+  remote(sent: (code: number) => void) {
+    this.network.conditions = { ...calmNetwork, latencyMaxMs: ROUND_TRIP_MS / 2 };
+    const { network, ...runtime } = this.runtime(undefined, REMOTE_HOST);
+    const dial: Network['dial'] = async (...target) => {
+      const stream = await network.dial(...target);
+      const write = stream.write.bind(stream);
+      stream.write = (buffers, written) => {
+        const text = Buffer.concat(buffers).toString('latin1');
+        for (const [, code] of text.matchAll(/\{"code":([1-9]\d*)/g)) sent(Number(code));
+        write(buffers, written);
+      };
+      return stream;
+    };
+    return { namesrvAddr: NAMESRV, client: { ...runtime, clientIP: REMOTE_HOST, network: { ...network, dial } } };
+  }
+
+  /** @returns a function that lets the remote clients reach the servers again */
+  cutOffRemote(): () => void {
+    this.network.cut(REMOTE_HOST, HOST);
+    return () => this.network.heal();
+  }
+
+  get admin(): AdminClient {
+    return this.operator.client.admin();
   }
 
   /** Sends the numbers from `first` on. By default each is its own sharding key. */

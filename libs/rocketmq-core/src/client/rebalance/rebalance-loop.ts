@@ -12,6 +12,8 @@ export interface AppliedShare {
   readonly complete: boolean;
   /** Why it could not take a queue. Undefined when the queue is only occupied. */
   readonly failure?: unknown;
+  /** Whether a queue of the share is still locked by its previous owner. */
+  readonly awaitsLock?: boolean;
 }
 
 export interface RebalanceParts {
@@ -51,6 +53,11 @@ export interface RebalanceParts {
 /** As Java: RebalanceService, rocketmq.client.rebalance.waitInterval and minInterval. */
 const PERIOD_MS = 20_000;
 const RETRY_MS = 1000;
+/**
+ * No broker tells when a lock becomes free, so the consumer asks for it again between the rounds. Most handovers only wait for one short call, so
+ * each pause is a fraction of the wait so far.
+ */
+const LOCK_PAUSE = { fraction: 0.1, minMs: 25, maxMs: 200 };
 /** The first rounds look for missing topics every second: the first heartbeat makes the broker create the retry topic. */
 const QUICK_ROUNDS = 5;
 
@@ -65,10 +72,16 @@ export class RebalanceLoop {
   /** The rounds of each topic. */
   private readonly attempts = new Map<string, Attempts>();
   private isMoving = false;
+  /** The shares of the last round that wait for a lock, by topic. */
+  private readonly lockedShares = new Map<string, readonly MessageQueue[]>();
+  /** When a share last changed, monotonic. */
+  private sharedAtMs = 0;
+  private lockRetry: Timer | undefined;
+  private isLockRetry = false;
 
   constructor(private readonly parts: RebalanceParts) {
     const { clock, logger, periodMs = PERIOD_MS } = parts;
-    this.loop = new Loop({ name: 'rebalance', clock, logger, periodMs, run: () => this.round() });
+    this.loop = new Loop({ name: 'rebalance', clock, logger, periodMs, run: () => this.run() });
   }
 
   start(): void {
@@ -84,11 +97,38 @@ export class RebalanceLoop {
   async stop(): Promise<void> {
     this.stopped = true;
     this.retry?.cancel();
+    this.lockRetry?.cancel();
     await this.loop.stop();
+  }
+
+  /** The retries of locks run in the loop of the rounds, so that they never apply a share that a round has replaced. */
+  private async run(): Promise<void> {
+    const { clock } = this.parts;
+    const { isLockRetry } = this;
+    this.isLockRetry = false;
+    this.lockRetry?.cancel();
+    await (isLockRetry ? this.retryLocks() : this.round());
+    if (this.lockedShares.size === 0 || this.stopped) return;
+    const { fraction, minMs, maxMs } = LOCK_PAUSE;
+    const pauseMs = Math.min(maxMs, Math.max(minMs, Math.round(fraction * (clock.monotonic() - this.sharedAtMs))));
+    // The loop is idle whenever this timer is set, so the kick begins the very run that reads the flag.
+    this.lockRetry = clock.after(pauseMs, () => {
+      this.isLockRetry = true;
+      this.loop.kick();
+    });
+  }
+
+  /** Asks only for the missing locks. When the wait for a topic has ended in any way, a round finds and reports the result. */
+  private async retryLocks(): Promise<void> {
+    for (const [topic, mine] of this.lockedShares) {
+      const result = await this.apply(topic, mine).catch(() => undefined);
+      if (result?.awaitsLock !== true) this.loop.kick();
+    }
   }
 
   private async round(): Promise<void> {
     this.retry?.cancel();
+    this.lockedShares.clear();
     this.forgetUnsubscribed();
     let balanced = true;
     for (const topic of this.parts.topics()) {
@@ -120,7 +160,7 @@ export class RebalanceLoop {
   }
 
   private async takeShare(topic: string): Promise<Omit<AppliedShare, 'changed'>> {
-    const { group, members, logger, apply, changed, checkRoute } = this.parts;
+    const { members, checkRoute } = this.parts;
     const queues = await this.queuesOf(topic);
     // When a topic disappears, this consumer keeps its queues. As Java: rebalanceByTopic.
     if (queues.length === 0) return { complete: this.quickRounds === 0, failure: await checkRoute(topic) };
@@ -129,13 +169,20 @@ export class RebalanceLoop {
     const mine = clientIds === undefined ? queues : this.allocated(topic, queues, clientIds);
     this.noteShare(topic, mine);
     await this.parts.allocated?.(topic, mine);
-    const result = await apply(topic, mine);
-    if (result.changed && !this.stopped) {
-      logger.log('debug', 'queues changed', { group, topic, queues: mine.length, of: queues.length });
-      await changed(topic);
-    }
+    const result = await this.apply(topic, mine);
+    if (result.awaitsLock === true) this.lockedShares.set(topic, mine);
     if (!result.complete) return { complete: false, failure: result.failure ?? occupiedQueue(topic) };
     return { complete: true, failure: this.shareObstacle(topic, mine, clientIds) ?? (await checkRoute(topic)) };
+  }
+
+  private async apply(topic: string, mine: readonly MessageQueue[]): Promise<AppliedShare> {
+    const { group, logger, apply, changed, queues } = this.parts;
+    const result = await apply(topic, mine);
+    if (result.changed && !this.stopped) {
+      logger.log('debug', 'queues changed', { group, topic, queues: mine.length, of: queues(topic).length });
+      await changed(topic);
+    }
+    return result;
   }
 
   private allocated(topic: string, queues: readonly MessageQueue[], clientIds: readonly string[]): readonly MessageQueue[] {
@@ -164,7 +211,9 @@ export class RebalanceLoop {
     const share = mine.map(queueText).sort().join();
     const before = this.shares.get(topic);
     this.shares.set(topic, share);
-    if (before !== undefined && before !== share) this.setMoving(true);
+    if (before === share) return;
+    this.sharedAtMs = this.parts.clock.monotonic();
+    if (before !== undefined) this.setMoving(true);
   }
 
   private setMoving(moving: boolean): void {

@@ -66,10 +66,10 @@ function create({ underLock = false } = {}) {
 describe('Assignment', () => {
   it('takes what is wanted from where the group stands', async () => {
     const { assignment, events, ids } = create();
-    expect(await assignment.apply('T', [queue(0), queue(1)])).toEqual({ changed: true, complete: true });
+    expect(await assignment.apply('T', [queue(0), queue(1)])).toEqual({ changed: true, complete: true, awaitsLock: false });
     expect(events).toEqual(['pull 0 from 0', 'pull 1 from 10']);
     expect(ids()).toEqual([0, 1]);
-    expect(await assignment.apply('T', [queue(1), queue(0)])).toEqual({ changed: false, complete: true });
+    expect(await assignment.apply('T', [queue(1), queue(0)])).toEqual({ changed: false, complete: true, awaitsLock: false });
   });
 
   it('gives up in the order that loses nothing: drop, end the pull, commit', async () => {
@@ -80,7 +80,7 @@ describe('Assignment', () => {
     processQueue.complete(held);
     assignment.progress(processQueue);
     events.length = 0;
-    expect(await assignment.apply('T', [queue(0)])).toEqual({ changed: true, complete: true });
+    expect(await assignment.apply('T', [queue(0)])).toEqual({ changed: true, complete: true, awaitsLock: false });
     expect(events).toEqual(['drop 1', 'stop 1', 'commit 1 at 13']);
     expect([processQueue.dropped, table.read(queue(1)), ids()]).toEqual([true, undefined, [0]]);
   });
@@ -103,7 +103,7 @@ describe('Assignment', () => {
     });
     expect(ids()).toEqual([0]);
     unavailable.clear();
-    expect(await assignment.apply('T', [queue(0), queue(1)])).toEqual({ changed: true, complete: true });
+    expect(await assignment.apply('T', [queue(0), queue(1)])).toEqual({ changed: true, complete: true, awaitsLock: false });
     expect(ids()).toEqual([0, 1]);
   });
 
@@ -136,7 +136,7 @@ describe('Assignment', () => {
     const { assignment, events, ids } = create();
     await assignment.apply('T', [queue(0)]);
     await assignment.stopPulling();
-    expect(await assignment.apply('T', [queue(0), queue(1)])).toEqual({ changed: false, complete: true });
+    expect(await assignment.apply('T', [queue(0), queue(1)])).toEqual({ changed: false, complete: true, awaitsLock: false });
     expect([events.at(-1), ids()]).toEqual(['stop 0', [0]]);
     await assignment.close();
     expect(ids()).toEqual([]);
@@ -149,10 +149,10 @@ describe('Assignment under lock', () => {
   it('locks a queue before it asks where to begin', async () => {
     const { assignment, events, ids, foreign } = create({ underLock: true });
     foreign.add(1);
-    expect(await assignment.apply('T', [queue(0), queue(1)])).toEqual({ changed: true, complete: false });
+    expect(await assignment.apply('T', [queue(0), queue(1)])).toEqual({ changed: true, complete: false, awaitsLock: true });
     expect([events, ids()]).toEqual([['lock 0', 'pull 0 from 0'], [0]]);
     foreign.clear();
-    expect(await assignment.apply('T', [queue(0), queue(1)])).toEqual({ changed: true, complete: true });
+    expect(await assignment.apply('T', [queue(0), queue(1)])).toEqual({ changed: true, complete: true, awaitsLock: false });
     expect(events.slice(2)).toEqual(['lock 1', 'pull 1 from 10']);
   });
 
@@ -166,7 +166,7 @@ describe('Assignment under lock', () => {
   it('does not begin with a queue whose lock was lost meanwhile', async () => {
     const { assignment, events, lost } = create({ underLock: true });
     lost.add(0);
-    expect(await assignment.apply('T', [queue(0)])).toEqual({ changed: false, complete: false });
+    expect(await assignment.apply('T', [queue(0)])).toEqual({ changed: false, complete: false, awaitsLock: false });
     expect(events).toEqual(['lock 0', 'unlock 0']);
   });
 
@@ -176,7 +176,7 @@ describe('Assignment under lock', () => {
     quiet.until = call.promise;
     await assignment.apply('T', [queue(1)]);
     events.length = 0;
-    expect(await assignment.apply('T', [])).toEqual({ changed: true, complete: true });
+    expect(await assignment.apply('T', [])).toEqual({ changed: true, complete: true, awaitsLock: false });
     const { processQueue } = pulls.get(1)!;
     processQueue.complete(processQueue.put([storedMessage({ queueOffset: 12 })], { minOffset: 0, maxOffset: 20 }));
     assignment.progress(processQueue);
@@ -194,11 +194,11 @@ describe('Assignment under lock', () => {
     await assignment.apply('T', [queue(0)]);
     await assignment.apply('T', []);
     events.length = 0;
-    expect(await assignment.apply('T', [queue(0)])).toEqual({ changed: false, complete: false });
+    expect(await assignment.apply('T', [queue(0)])).toEqual({ changed: false, complete: false, awaitsLock: true });
     expect(events).toEqual([]);
     call.resolve();
     await finished();
-    expect(await assignment.apply('T', [queue(0)])).toEqual({ changed: true, complete: true });
+    expect(await assignment.apply('T', [queue(0)])).toEqual({ changed: true, complete: true, awaitsLock: false });
   });
 
   it('drops a queue whose lock is lost before anything of it can be committed', async () => {

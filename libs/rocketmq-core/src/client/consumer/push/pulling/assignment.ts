@@ -2,6 +2,7 @@ import type { MessageQueue } from '../../../../protocol/index.js';
 import { type Logger, SerialQueue } from '../../../../runtime/index.js';
 import { byBroker, queueKey, queueText } from '../../../message-queues.js';
 import type { GroupOffsets } from '../../../offsets/group-offsets.js';
+import { Obstacle } from '../../../problems/obstacles.js';
 import { QueueMap } from '../../../queue-map.js';
 import type { AppliedShare } from '../../../rebalance/rebalance-loop.js';
 import type { Delivery } from '../delivery/delivery.js';
@@ -76,7 +77,7 @@ export class Assignment {
   /** Takes and gives up queues until this consumer has the wanted ones of the topic. */
   apply(topic: string, wanted: readonly MessageQueue[]): Promise<AppliedShare> {
     return this.changes.run(async () => {
-      if (this.closed) return { changed: false, complete: true };
+      if (this.closed) return { changed: false, complete: true, awaitsLock: false };
       const keys = new Set(wanted.map(queueKey));
       const surplus = this.entries.values().filter(({ processQueue: { queue } }) => queue.topic === topic && !keys.has(queueKey(queue)));
       await Promise.all(surplus.map((entry) => this.giveUp(entry)));
@@ -84,10 +85,15 @@ export class Assignment {
       let failure: unknown;
       const failed = (error: unknown) => {
         failure ??= error;
-        return false;
+        return error instanceof Obstacle ? 'occupied' : 'failed';
       };
-      const taken = await Promise.all(missing.map((queue) => this.take(queue).catch(failed)));
-      return { changed: surplus.length > 0 || taken.some(Boolean), complete: taken.every(Boolean), failure };
+      const outcomes = await Promise.all(missing.map((queue) => this.take(queue).catch(failed)));
+      return {
+        changed: surplus.length > 0 || outcomes.includes('taken'),
+        complete: outcomes.every((outcome) => outcome === 'taken'),
+        awaitsLock: outcomes.includes('occupied'),
+        failure,
+      };
     });
   }
 
@@ -160,11 +166,11 @@ export class Assignment {
     for (const { pulling } of this.entries.values()) pulling.resumed();
   }
 
-  /** @returns false when the queue is occupied @throws OperationFailed when its lock or its start offset cannot be had */
-  private async take(queue: MessageQueue): Promise<boolean> {
+  /** @throws OperationFailed when the lock or the start offset of the queue cannot be had; Obstacle when the broker names the holder of the lock */
+  private async take(queue: MessageQueue): Promise<'taken' | 'occupied' | 'failed'> {
     const { parts } = this;
     const { ownership } = parts;
-    if (this.leaving.has(queue) || (await ownership?.acquire(queue)) === false) return false;
+    if (this.leaving.has(queue) || (await ownership?.acquire(queue)) === false) return 'occupied';
     parts.offsets.remove(queue);
     const startOffset = await parts.startPosition(queue).catch(async (error: unknown) => {
       await ownership?.release(queue);
@@ -172,14 +178,14 @@ export class Assignment {
     });
     if (this.closed || ownership?.owns(queue) === false) {
       await ownership?.release(queue);
-      return false;
+      return 'failed';
     }
     const processQueue = new ProcessQueue(queue);
     const pulling = parts.pulling(processQueue, startOffset, (nextOffset) => this.moveTo(processQueue, nextOffset));
     this.entries.set(queue, { processQueue, pulling });
     parts.logger.log('debug', 'queue assigned', { group: parts.group, queue: queueText(queue), startOffset });
     pulling.start();
-    return true;
+    return 'taken';
   }
 
   private async giveUp(entry: Entry): Promise<void> {

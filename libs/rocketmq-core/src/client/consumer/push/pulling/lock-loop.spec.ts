@@ -116,7 +116,7 @@ describe('LockLoop', () => {
     masterless.clear();
     for (const listener of listeners) listener({ brokerName: 'b', before: undefined, after: 'b' });
     await clock.settle();
-    expect(asked.slice(2)).toEqual(['unlock 0 at b', 'unlock 1 at b']);
+    expect(asked).toEqual(['lock 0,1 at b after 0', 'unlock 0 at b', 'unlock 1 at b']);
     await loop.stop();
   });
 

@@ -40,6 +40,12 @@ interface Lock {
   isUnanswered?: boolean;
 }
 
+/** A request for new locks that has not been sent yet. */
+interface LockBatch {
+  readonly queues: MessageQueue[];
+  readonly answer: Promise<{ readonly granted: ReadonlySet<string> | undefined; readonly holder: string | undefined }>;
+}
+
 /** As Java: RebalanceImpl.lock and unlock, ConsumeMessageOrderlyService.start. */
 const CALL_TIMEOUT_MS = 1000;
 const FIRST_RENEWAL_MS = 1000;
@@ -74,6 +80,8 @@ export class LockLoop {
   private readonly failures = new Map<string, unknown>();
   /** Queues whose unlock has reached no master. The next master may have inherited their locks. */
   private readonly unreleased = new QueueMap<MessageQueue>();
+  /** By broker name. */
+  private readonly batches = new Map<string, LockBatch>();
   private readonly verifying = new Set<Promise<void>>();
   private unwatch: (() => void)[] | undefined;
   private stopped = false;
@@ -129,11 +137,31 @@ export class LockLoop {
     const startedMs = clock.monotonic();
     if (this.mustWaitAt(queue.brokerName)) return false;
     this.unreleased.delete(queue);
-    const granted = await this.request(queue.brokerName, [queue], heldBy);
-    if (granted?.has(queueKey(queue)) !== true) return false;
+    const batch = this.batchFor(queue.brokerName);
+    batch.queues.push(queue);
+    const { granted, holder } = await batch.answer;
+    if (granted?.has(queueKey(queue)) !== true) {
+      if (holder !== undefined) heldBy?.(holder);
+      return false;
+    }
     this.locks.get(queue)?.expiry.cancel();
     this.locks.set(queue, { queue, confirmedMs: startedMs, expiry: this.expiryOf(queue, startedMs) });
     return true;
+  }
+
+  /** The locks that are asked for at the same moment share one request, which is repeated often during a handover. */
+  private batchFor(brokerName: string): LockBatch {
+    const open = this.batches.get(brokerName);
+    if (open !== undefined) return open;
+    const queues: MessageQueue[] = [];
+    const answer = Promise.resolve().then(async () => {
+      this.batches.delete(brokerName);
+      let holder: string | undefined;
+      const granted = await this.request(brokerName, queues, (clientId) => (holder = clientId));
+      return { granted, holder };
+    });
+    this.batches.set(brokerName, { queues, answer });
+    return { queues, answer };
   }
 
   /** A broker may accept a lock request before this client has noticed its return, so the pause includes the outage. */
