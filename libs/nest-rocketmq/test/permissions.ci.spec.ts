@@ -238,6 +238,28 @@ describe('the operations of an application at servers with access control', () =
     expect(offsets).toEqual([0, 1, 2, 3, 5]);
   });
 
+  it('fails with the first forbidden group, and a later group neither receives a message nor stores an offset', async () => {
+    const [allowed, forbidden, later, last] = [unique('allowed'), unique('forbidden'), unique('later'), unique('last')];
+    const keys = await userWith(allow(['Sub'], 'Topic:bills', `Group:${allowed}`, `Group:${later}`));
+    const receivers: string[] = [];
+    const providers = [allowed, forbidden, later, last].map((group) => {
+      class Listener {
+        @RocketMQListener({ id: group, topic: 'bills', group })
+        take() {
+          receivers.push(group);
+        }
+      }
+      return Listener;
+    });
+    const error = await start(() => keys, providers).catch((thrown: unknown) => thrown);
+    expect(isNoPermission(error)).toBe(true);
+    expect(error).toMatchObject({ message: expect.stringContaining(forbidden) });
+    expect(receivers).not.toContain(later);
+    const { groups, members } = root.admin();
+    expect([(await groups.progress(allowed)).length > 0, await groups.progress(later)]).toEqual([true, []]);
+    for (const group of [allowed, later]) expect((await members.ofGroup(group)).items).toEqual([]);
+  });
+
   it('does not start without keys', async () => {
     expect(await start(() => keysOf('root'), [], { client: {} }).catch(isNoPermission)).toBe(true);
   });

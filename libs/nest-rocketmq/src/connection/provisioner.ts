@@ -26,16 +26,7 @@ export async function provision(connection: RocketMQConnection, listeners: reado
   const { ensureTopics = 'off' } = connection.options;
   if (ensureTopics === 'off') return;
   const admin = connection.unwrap().admin();
-  const routes = new Map<string, Masters>();
-  const missingTopics: TopicSettings[] = [];
-  for (const settings of declaredTopics(listeners, sentTopics(connection.options))) {
-    let masters = await mastersOf(admin, settings.topic, connection.isRecommended);
-    const isCreated = masters === undefined && ensureTopics === 'create' && (await createTopic(admin, settings, listeners));
-    // Apache's brokers announce a new topic a moment after their response.
-    if (isCreated) masters = await allMasters(admin);
-    if (masters === undefined) missingTopics.push(settings);
-    else routes.set(settings.topic, masters);
-  }
+  const { routes, missingTopics } = await provisionTopics(connection, admin, listeners);
   const missingGroups = new Set<string>();
   for (const { groupName, address } of await findMissingGroups(admin, listeners, routes)) {
     const isCreated = ensureTopics === 'create' && (await isServed(admin.groups.createOrUpdate({ groupName }, { address })));
@@ -47,6 +38,25 @@ export async function provision(connection: RocketMQConnection, listeners: reado
     connection.name,
     [...missingGroups],
   );
+}
+
+async function provisionTopics(connection: RocketMQConnection, admin: AdminClient, listeners: readonly ListenerSettings[]) {
+  const routes = new Map<string, Masters>();
+  const missingTopics: TopicSettings[] = [];
+  const topics = declaredTopics(listeners, sentTopics(connection.options));
+  // Usually all topics exist, which takes one round trip to find out. Any other lookup is repeated in its turn, which reports its error and
+  // notices a topic that another process has created meanwhile.
+  const found = await Promise.all(topics.map(({ topic }) => mastersOf(admin, topic, false).catch(() => undefined)));
+  for (const [at, settings] of topics.entries()) {
+    let masters = found[at] ?? (await mastersOf(admin, settings.topic, connection.isRecommended));
+    const isCreated =
+      masters === undefined && connection.options.ensureTopics === 'create' && (await createTopic(admin, settings, listeners));
+    // Apache's brokers announce a new topic a moment after their response.
+    if (isCreated) masters = await allMasters(admin);
+    if (masters === undefined) missingTopics.push(settings);
+    else routes.set(settings.topic, masters);
+  }
+  return { routes, missingTopics };
 }
 
 /** The log is the only sign of a misspelled topic, because its listener finds the topic once it has been created. */

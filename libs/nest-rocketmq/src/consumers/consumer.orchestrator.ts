@@ -9,6 +9,7 @@ import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
 import { STARTUP_TIMEOUT_MS } from '../rocketmq.options.js';
 import { problemsOfGroup } from './group-problems.js';
 import { GroupRunner } from './group-runner.js';
+import { startTogether } from './start-together.js';
 
 type Phase = 'waiting' | 'running' | 'drained';
 
@@ -154,7 +155,8 @@ export class ConsumerOrchestrator {
       await this.connection.probe();
       await this.connection.unwrap().checkAccess();
       await this.provision(this.groups);
-      await this.startGroups();
+      // An application that starts in the background keeps running when a group fails, so the other groups need not wait for it.
+      await this.autoStart(this.groups, this.connection.options.startup === 'background');
     });
   }
 
@@ -196,7 +198,7 @@ export class ConsumerOrchestrator {
     if (this.phase !== 'running' || changed.length === 0) return;
     await this.connectAnd(async () => {
       await this.provision(changed);
-      for (const runner of changed) await this.startOrRestart(runner);
+      await this.startOrRestart(changed);
     });
   }
 
@@ -222,7 +224,7 @@ export class ConsumerOrchestrator {
   private async startWith(runner: GroupRunner, endpoint: ListenerEndpoint): Promise<void> {
     const wasRunning = runner.state !== 'waiting';
     try {
-      await this.startOrRestart(runner);
+      await this.startOrRestart([runner]);
     } catch (error) {
       await this.remove(runner, endpoint)
         .then(() => (wasRunning ? runner.startAgain() : undefined))
@@ -231,8 +233,14 @@ export class ConsumerOrchestrator {
     }
   }
 
-  private startOrRestart(runner: GroupRunner): Promise<void> {
-    return runner.state === 'waiting' ? this.autoStart(runner) : runner.restart();
+  /** A running group stops for its restart only when the groups before it have started. */
+  private async startOrRestart(runners: readonly GroupRunner[]): Promise<void> {
+    const waiting: GroupRunner[] = [];
+    for (const runner of runners) {
+      if (runner.state === 'waiting') waiting.push(runner);
+      else await this.autoStart(waiting.splice(0)).then(() => runner.restart());
+    }
+    await this.autoStart(waiting);
   }
 
   private async remove(runner: GroupRunner, endpoint: ListenerEndpoint): Promise<void> {
@@ -282,20 +290,11 @@ export class ConsumerOrchestrator {
     }
   }
 
-  /** An application that starts in the background keeps running when a group fails, so the other groups need not wait for it. */
-  private async startGroups(): Promise<void> {
-    const failures: unknown[] = [];
-    for (const runner of this.groups) {
-      await this.autoStart(runner).catch((error: unknown) => {
-        if (this.connection.options.startup !== 'background') throw error;
-        failures.push(error);
-      });
-    }
-    if (failures.length > 0) throw failures[0];
-  }
-
-  private async autoStart(runner: GroupRunner): Promise<void> {
-    if (runner.startsAutomatically && !this.heldGroups.includes(runner.group)) await runner.start();
+  /** Starts those of the groups that wait for an automatic start. */
+  private autoStart(runners: readonly GroupRunner[], areIndependent?: boolean): Promise<void> {
+    const isDue = ({ state, startsAutomatically, group }: GroupRunner) =>
+      state === 'waiting' && startsAutomatically && !this.heldGroups.includes(group);
+    return startTogether(runners.filter(isDue), areIndependent);
   }
 
   private provision(runners: readonly GroupRunner[]): Promise<void> {

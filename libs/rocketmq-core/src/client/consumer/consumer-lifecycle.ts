@@ -2,7 +2,6 @@ import { messageOf, OperationFailed } from '../../base/index.js';
 import type { MessageQueue } from '../../protocol/index.js';
 import type { Clock } from '../../runtime/index.js';
 import type { ConsumeFromWhere } from '../config/consumer-options.js';
-import { isNoPermission } from '../errors.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import type { ConsumerMembership } from '../instance/membership.js';
 import type { RouteFinder } from '../instance/route-finder.js';
@@ -36,7 +35,14 @@ interface LifecycleParts extends Omit<FilterCheckParts, 'group' | 'timeoutMs'> {
 
 type Consumer = Pick<GroupConsumer, 'group' | 'rebalance'> & { readonly subscribed: readonly Subscription[]; readonly startedAt: number };
 
+/**
+ * Lets a consumer that starts together with others wait for them. It is asked before the consumer joins its group, and again afterwards, when only a
+ * shutdown can still make the start fail. False cancels the start.
+ */
+export type StartTurn = (step: 'prepared' | 'joined') => Promise<boolean>;
+
 interface StartSteps {
+  readonly turn?: StartTurn | undefined;
   readonly pops?: boolean;
   readonly offsets: GroupOffsets;
   /** Runs when the routes are known, before the consumer joins its group. Runs again when a failed start is repeated. */
@@ -46,6 +52,7 @@ interface StartSteps {
 }
 
 export const SHUTDOWN_MS = 25_000;
+const CANCELLED = 'was not started, because another consumer failed to start';
 
 /** The state, start and shutdown that all kinds of consumers share, with the routes that they watch and their problems. */
 export class ConsumerLifecycle {
@@ -75,7 +82,7 @@ export class ConsumerLifecycle {
   }
 
   /** A start that fails leaves the consumer as it was created. */
-  async start({ prepare, run, offsets, pops = false }: StartSteps): Promise<void> {
+  async start({ prepare, run, offsets, turn, pops = false }: StartSteps): Promise<void> {
     if (this.current !== 'created') throw this.closed(`cannot start, because its state is "${this.current}"`);
     this.current = 'starting';
     const { consumer, parts } = this;
@@ -84,8 +91,11 @@ export class ConsumerLifecycle {
       await checkFilters(consumer.subscribed, { ...parts, group: consumer.group, timeoutMs: parts.callTimeoutMs });
       this.assertStarting();
       await prepare();
+      if ((await turn?.('prepared')) === false) throw this.closed(CANCELLED);
       this.assertStarting();
       await parts.membership.join();
+      // This precedes the first stored offset, which decides what the group receives after a later start.
+      if ((await turn?.('joined')) === false) throw this.closed(CANCELLED);
       this.assertStarting();
       this.peers.start();
       const topics = consumer.subscribed.map(({ topic }) => topic);
@@ -93,7 +103,8 @@ export class ConsumerLifecycle {
       if (pops) await outlastHeldPops(this.peers.all, parts);
       this.assertStarting();
     } catch (error) {
-      if (isNoPermission(error)) await parts.membership.leave();
+      // A shutdown leaves the group itself.
+      if (this.ended === undefined) await parts.membership.leave();
       this.unwatchAll();
       if (this.ended === undefined) this.current = 'created';
       throw error;

@@ -99,6 +99,29 @@ describe('HeartbeatLoop', () => {
     expect(beats).toEqual(['master:1', 'slave:1']);
   });
 
+  it('sends one heartbeat for all calls that arrive while another heartbeat is under way', async () => {
+    const answer = deferred<void>();
+    const beats: string[] = [];
+    const send = (address: string) => {
+      beats.push(address);
+      return answer.promise;
+    };
+    const { clock, loop } = create({ send, hasConsumers: () => false });
+    const first = loop.beat();
+    await clock.settle();
+    const later = [loop.beat(), loop.register('master:1'), loop.beat(), loop.beat()];
+    answer.resolve();
+    await Promise.all([first, ...later]);
+    expect(beats).toEqual(['master:1', 'master:1']);
+  });
+
+  it('sends another heartbeat for a group that joins again while its unregistration is waiting', async () => {
+    const { beats, loop } = create({ hasConsumers: () => false });
+    const unregister = () => Promise.resolve(void beats.push('unregistration'));
+    await Promise.all([loop.beat(), loop.unregisterAt('master:1', unregister), loop.beat()]);
+    expect(beats).toEqual(['master:1', 'unregistration', 'master:1']);
+  });
+
   it('keeps beats and what must not meet them apart', async () => {
     const order: string[] = [];
     const { loop } = create({

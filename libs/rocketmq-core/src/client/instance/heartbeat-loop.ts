@@ -43,6 +43,10 @@ export class HeartbeatLoop {
   private readonly registered = new Map<string, number>();
   /** Addresses that have timed out and not responded since, each with the reason. */
   private readonly silences = new Map<string, string>();
+  /** Counts the calls of `beat`. */
+  private requestCount = 0;
+  /** By address: the value of `requestCount` when the last heartbeat began. That heartbeat has served all requests up to it. */
+  private readonly servedCounts = new Map<string, number>();
   private sessionCount = 0;
   private stopped = false;
 
@@ -65,10 +69,11 @@ export class HeartbeatLoop {
 
   /**
    * Sends a heartbeat to every broker. Resolves when each has answered or failed. Heartbeats to one address never overlap, so the last one that
-   * arrives has the newest groups.
+   * arrives has the newest groups. A heartbeat lists all groups, so the calls that wait for the same address share one.
    */
   beat(): Promise<void> {
-    return this.beatTargets(() => true);
+    const request = (this.requestCount += 1);
+    return this.beatTargets((address) => (this.servedCounts.get(address) ?? 0) < request);
   }
 
   /**
@@ -128,7 +133,19 @@ export class HeartbeatLoop {
     void this.register(address);
   }
 
-  /** Runs `task` between two heartbeats to this address. A heartbeat that arrived after an unregistration would undo it. */
+  /**
+   * Runs an unregistration between two heartbeats, because one that arrived after it could undo it. A group may have joined again meanwhile, so the
+   * waiting calls of `beat` cannot rely on an earlier heartbeat.
+   * @param task must not reject
+   */
+  async unregisterAt(address: string, task: () => Promise<void>): Promise<void> {
+    await this.unlessSilent(address, () => {
+      this.servedCounts.delete(address);
+      return task();
+    });
+  }
+
+  /** Runs `task` between two heartbeats to this address. */
   between<T>(address: string, task: () => Promise<T>): Promise<T> {
     let queue = this.queues.get(address);
     if (queue === undefined) this.queues.set(address, (queue = new SerialQueue()));
@@ -140,7 +157,7 @@ export class HeartbeatLoop {
    * may have outdated groups.
    * @param task must not reject
    */
-  unlessSilent<T>(address: string, task: () => Promise<T>): Promise<T | undefined> {
+  private unlessSilent<T>(address: string, task: () => Promise<T>): Promise<T | undefined> {
     const result = this.between(address, async () => (this.silences.has(address) ? undefined : task()));
     return this.silences.has(address) ? Promise.resolve(undefined) : result;
   }
@@ -221,6 +238,7 @@ export class HeartbeatLoop {
   /** @returns whether the broker answered */
   private async beatOne(address: string): Promise<boolean> {
     const { logger, reachability } = this.options;
+    this.servedCounts.set(address, this.requestCount);
     try {
       await this.options.send(address);
       if (!this.registered.has(address)) this.registered.set(address, (this.sessionCount += 1));

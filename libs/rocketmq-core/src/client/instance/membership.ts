@@ -29,7 +29,7 @@ export type GroupNames = Partial<Record<'producerGroup' | 'consumerGroup', strin
 
 interface UnregisterParts extends Pick<ClientSettings, 'clientId' | 'logger' | 'mqClientApiTimeoutMs'> {
   readonly table: Pick<RouteTable, 'allBrokers'>;
-  readonly heartbeats: Pick<HeartbeatLoop, 'unlessSilent'>;
+  readonly heartbeats: Pick<HeartbeatLoop, 'unregisterAt'>;
   readonly calls: Pick<BrokerCalls, 'unregister'>;
 }
 
@@ -40,5 +40,5 @@ export async function unregisterGroup(group: GroupNames, parts: UnregisterParts)
     calls.unregister(address, { clientID: clientId, ...group }, { timeoutMs }).catch((error: unknown) => {
       logger.log('debug', 'failed to unregister a group from a broker', { address, ...group, error: messageOf(error) });
     });
-  await Promise.all(table.allBrokers.map(({ address }) => heartbeats.unlessSilent(address, () => unregisterAt(address))));
+  await Promise.all(table.allBrokers.map(({ address }) => heartbeats.unregisterAt(address, () => unregisterAt(address))));
 }

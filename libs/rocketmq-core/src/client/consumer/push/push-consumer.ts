@@ -6,7 +6,7 @@ import { InvalidInput } from '../../errors.js';
 import { ranged } from '../../config/ranges.js';
 import { type AppliedShare, RebalanceLoop } from '../../rebalance/rebalance-loop.js';
 import type { RetryChoice } from '../../message-types.js';
-import { ConsumerLifecycle, SHUTDOWN_MS } from '../consumer-lifecycle.js';
+import { ConsumerLifecycle, SHUTDOWN_MS, type StartTurn } from '../consumer-lifecycle.js';
 import type { ConsumerState, GroupConsumer, StoredCopy } from '../group-consumer.js';
 import { groupMembers } from '../group-members.js';
 import { unknownGroup } from '../../problems/obstacles.js';
@@ -225,7 +225,13 @@ export class PushConsumer implements GroupConsumer {
    * @throws CallRefused with code 3 when a server cannot serve `loadBalancing: 'message'`
    */
   start(): Promise<void> {
+    return this.startInTurn();
+  }
+
+  /** As `start`, for a framework that starts several consumers together. @internal */
+  startInTurn(turn?: StartTurn): Promise<void> {
     return this.lifecycle.start({
+      turn,
       pops: this.popping !== undefined,
       offsets: this.consumption.offsets,
       prepare: async () => {
