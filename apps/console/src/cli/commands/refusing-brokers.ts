@@ -1,4 +1,4 @@
-import { type ApplicationProblem, isNoPermission } from 'rocketmq-core/client';
+import type { ApplicationProblem } from 'rocketmq-core/client';
 import type { Session } from '../definition/session.js';
 
 /** A broker program exits after a failed sync, so it cannot report that cause itself. */
@@ -13,11 +13,10 @@ async function absentMasters({ admin }: Session): Promise<string[]> {
   );
 }
 
-async function refusals({ admin, output }: Session): Promise<string[]> {
-  const { items, failures } = await admin.cluster.status();
-  // A user who may see only some groups still gets their problems without a complaint.
+async function refusals(session: Session): Promise<string[]> {
+  const { items, failures } = await session.admin.cluster.status();
   for (const { brokerName, error } of failures)
-    if (!isNoPermission(error)) output.note(`${brokerName} was not checked for refusing messages: ${String(error)}`);
+    session.omit(error, brokerName, `${brokerName} was not checked for refusing messages: ${String(error)}`);
   return items.flatMap(({ role, brokerName, address, refusal }) =>
     refusal === undefined ? [] : `the ${role} of ${brokerName} at ${address} refuses messages: ${refusal}`,
   );
