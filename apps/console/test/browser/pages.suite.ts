@@ -429,7 +429,7 @@ export function pagesSuite(server: ClusterKind): void {
   it('shows the broker in both languages, and notices when it goes away', async () => {
     await viewer.open('overview');
     await viewer
-      .rows('Brokers', /broker-aUpMaster.*\d%/)
+      .rows('Brokers', /broker-aUp\d+%Master/)
       .getByText(server.isOurs ? 'rocketmq-' : 'V5_5_1')
       .waitFor();
     await viewer.page.getByRole('img', { name: /Messages in per second: \d/ }).waitFor();
