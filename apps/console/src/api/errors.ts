@@ -46,7 +46,7 @@ export interface ErrorBody {
 
 /** A part of a response that is missing or uncertain. */
 export interface Problem extends Omit<Failure, 'code'> {
-  /** With `truncated`, a limit has ended the search. With `assumed`, the response has a substitute for a value that could not be read. */
+  /** With `truncated`, a limit has ended the search. With `assumed`, the lists are complete, but a value in them is unknown or a guess. */
   readonly code: ErrorCode | 'truncated' | 'assumed';
   /** The broker, topic or group that could not be read. */
   readonly source: string;

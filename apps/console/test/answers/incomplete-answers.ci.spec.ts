@@ -67,7 +67,7 @@ const table: readonly Row[] = [
   ['GET topics', 'whole', 'whole', 'whole'],
   ['GET topic?topic=orders', 'notice', 'whole', 'notice'],
   ['GET topic/producers?topic=orders', 'whole', 'whole', 'notice'],
-  ['GET groups', 'notice', 'whole', 'notice'],
+  ['GET groups', 'assumed', 'whole', 'notice'],
   ['GET group?group=billing', 'notice', 'whole', 'notice'],
   ['GET group/lag?group=billing', 'whole', 'whole', 'whole'],
   ['GET group/reset?group=billing&topic=orders&to=first', 'error', 'whole', 'error'],

@@ -1,4 +1,4 @@
-import { type ApplicationProblem, type BrokerNode, isNoPermission } from 'rocketmq-core/client';
+import type { ApplicationProblem, BrokerNode } from 'rocketmq-core/client';
 import type { Session } from '../definition/session.js';
 import { zonedTime } from '../output/report.js';
 
@@ -25,8 +25,7 @@ export async function expiredBacklogs(session: Session, group: string | undefine
   const masters = (await session.admin.cluster.brokers()).filter(({ role }) => role === 'master');
   const read = (node: BrokerNode) =>
     problemsAt(session, node).catch((error: unknown) => {
-      // A user who may see only some groups still gets their problems without a complaint.
-      if (!isNoPermission(error)) session.output.note(`${node.brokerName} was not checked for expired backlogs: ${String(error)}`);
+      session.omit(error, node.brokerName, `${node.brokerName} was not checked for expired backlogs: ${String(error)}`);
       return [];
     });
   return (await Promise.all(masters.map(read))).flat().filter((problem) => group === undefined || problem.group === group);

@@ -1,4 +1,4 @@
-import { type ApplicationProblem, type BrokerNode, isNoPermission } from 'rocketmq-core/client';
+import type { ApplicationProblem, BrokerNode } from 'rocketmq-core/client';
 import type { Session } from '../definition/session.js';
 
 const HOUR_MS = 3_600_000;
@@ -19,8 +19,7 @@ export async function incompleteReplicas(session: Session): Promise<ApplicationP
   const replicas = nodes.filter((node) => nodes.some((other) => other !== node && other.brokerName === node.brokerName));
   const read = (node: BrokerNode) =>
     logOf(session, node).catch((error: unknown) => {
-      // A user who may see only some groups still gets their problems without a complaint.
-      if (!isNoPermission(error)) session.output.note(`the log of the replica at ${node.address} was not checked: ${String(error)}`);
+      session.omit(error, node.brokerName, `the log of the replica at ${node.address} was not checked: ${String(error)}`);
       return [];
     });
   const logs = (await Promise.all(replicas.map(read))).flat();

@@ -1,4 +1,4 @@
-import { type AdminClient, type ApplicationProblem, isNoPermission } from 'rocketmq-core/client';
+import { type AdminClient, type ApplicationProblem, isNoPermission, type ResultNotice } from 'rocketmq-core/client';
 
 /** Each examined transaction costs a request. */
 const LIMITS = { limit: 200, scanMax: 2000 };
@@ -18,6 +18,13 @@ export async function abandonedTransactions({ transactions }: AdminClient) {
       text: `the brokers have abandoned ${amount} ${origin}: repair the transaction check, and choose "Check again" on the console's Waiting page`,
     };
   });
+  const source = 'transactions';
+  const notices: ResultNotice[] = [];
   // A user who may see only some groups still gets their problems without an error.
-  return { items: problems, failures: failures.filter(({ error }) => !isNoPermission(error)), scanned };
+  const others = failures.filter(({ error }) => !isNoPermission(error));
+  if (others.length < failures.length)
+    notices.push({ kind: 'denied', source, message: 'abandoned transactions were left out, because you may not read them' });
+  if (ended !== 'all')
+    notices.push({ kind: 'truncated', source, message: `only the newest ${scanned} abandoned transactions were examined` });
+  return { items: problems, failures: others, notices, scanned };
 }

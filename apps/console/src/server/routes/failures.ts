@@ -1,5 +1,5 @@
 import type { FailingGroup } from '../../api/index.js';
-import { problemsOf, truncation } from '../api-error.js';
+import { noticedProblems, problemsOf, truncation } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { ttlBySize } from '../cluster/read-cache.js';
 import { abandonedTransactions } from './abandoned-transactions.js';
@@ -29,8 +29,8 @@ function newestReason({ cache, client }: ClusterView, group: string): Promise<st
 /** The brokers that do not respond are already named by the scan of retries. */
 async function transactionProblems({ admin, cache }: ClusterView) {
   const load = () => abandonedTransactions(admin);
-  const { items } = await cache.read('abandoned transactions', load, ({ scanned }) => ttlBySize(scanned, TTL_MS_PER_TRANSACTION));
-  return items.map((problem) => ({ ...problem, clientIds: [] }));
+  const { items, notices } = await cache.read('abandoned transactions', load, ({ scanned }) => ttlBySize(scanned, TTL_MS_PER_TRANSACTION));
+  return { items: items.map((problem) => ({ ...problem, clientIds: [] })), notices };
 }
 
 export const failureHandlers = {
@@ -65,9 +65,9 @@ export const failureHandlers = {
     };
     return {
       groups: await Promise.all((await liveFirst(view, failing, EXPLAINED_GROUPS_MAX)).map(explained)),
-      reported: merged([...reported.values()].flatMap(({ problems }) => problems).concat(abandoned)),
+      reported: merged([...reported.values()].flatMap(({ problems }) => problems).concat(abandoned.items)),
       truncated: retries.truncated,
-      problems: [...retries.problems, ...problemsOf(letters), ...retriesCut(retries.truncated)],
+      problems: [...retries.problems, ...problemsOf(letters), ...noticedProblems(abandoned), ...retriesCut(retries.truncated)],
     };
   },
 

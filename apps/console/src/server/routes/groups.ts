@@ -27,11 +27,13 @@ const withoutMaster = (source: string): Problem => ({
   code: 'broker-unreachable',
   message: `the master of ${source} is down, so the change cannot be applied to that replica set`,
 });
+/** The list and its lags are complete, which `no-permission` would deny. */
 const membersDenied: Problem = {
   source: 'groups',
-  code: 'no-permission',
+  code: 'assumed',
   message: 'the consumers of the groups that you may not read were not counted',
 };
+const settingsUnread = (source: string): Problem => ({ source, code: 'assumed', message: 'the settings of the group could not be read' });
 const withoutRetries = (subscriptions: readonly MemberSubscription[]) => subscriptions.filter(({ topic }) => !isRetryTopic(topic));
 
 /** Such a group only stores the states of dead letters. Release 0.2.0 made a second one for resends with a filter. */
@@ -118,7 +120,7 @@ async function describeGroup(view: ClusterView, group: string): Promise<GroupDet
     isOrderly: members.items.some(({ report }) => report?.isOrderly),
     messageModel: members.messageModel,
     settings: config && { consumeEnable: config.consumeEnable, retryMaxTimes: config.retryMaxTimes },
-    problems,
+    problems: problems.length === 0 && config === undefined && configs.failures.length > 0 ? [settingsUnread(group)] : problems,
   };
 }
 

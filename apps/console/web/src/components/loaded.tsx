@@ -38,13 +38,14 @@ function Problems({ problems = [] }: Partial<PartialResult>) {
   const { t } = useI18n();
   if (problems.length === 0) return null;
   const lines = [...new Set(problems.map(({ source, code, message }) => `${source}: ${t.errors[code]} (${message})`))];
-  const isRefusal = problems.every(({ code }) => code === 'no-permission' || code === 'assumed');
+  const isCalm = problems.every(({ code }) => code === 'no-permission' || code === 'assumed');
+  const isRefusal = isCalm && problems.some(({ code }) => code === 'no-permission');
   return (
     <Notice
-      tone={isRefusal ? 'info' : 'warning'}
+      tone={isCalm ? 'info' : 'warning'}
       title={isRefusal ? `${t.common.incomplete}: ${t.errors['no-permission']}` : t.common.incomplete}
     >
-      <details open={!isRefusal}>
+      <details open={!isCalm}>
         <summary>{t.common.details}</summary>
         <pre>{lines.slice(0, maxProblems).join('\n')}</pre>
         {lines.length > maxProblems && t.common.andMore(lines.length - maxProblems)}

@@ -105,7 +105,7 @@ export const en = {
     'outbox-unreachable': 'The outbox is not available',
     'shutting-down': 'The console is shutting down',
     truncated: 'The search ended early',
-    assumed: 'A value had to be assumed',
+    assumed: 'A value is uncertain',
     'console-unreachable': 'The console is not responding',
   },
   advice: {

@@ -105,7 +105,7 @@ export const zh: typeof en = {
     'outbox-unreachable': '无法访问本地消息表',
     'shutting-down': '控制台正在关闭',
     truncated: '查询提前结束',
-    assumed: '部分数值为推测值',
+    assumed: '部分数值不确定',
     'console-unreachable': '无法连接控制台',
   },
   advice: {
