@@ -1,5 +1,3 @@
-import type { PartialResult } from './errors.js';
-
 /** A problem that the consumers of an application report, or one that the brokers show, which has no `clientIds`. */
 export interface ReportedProblem {
   readonly kind: string;
@@ -26,7 +24,7 @@ export interface OutboxRow {
 }
 
 /** The failed messages of the application in which the console is mounted, as far as the viewer may read their topics. */
-export interface OutboxPage extends Partial<PartialResult> {
+export interface OutboxPage {
   readonly messages: readonly OutboxRow[];
   /** The cursor of the next page. */
   readonly next?: string;

@@ -161,7 +161,7 @@ describe('the repairs', () => {
     await operator.call('POST user', user);
     await operator.call('PUT policy', { username: 'guest', resource: 'Topic:other', actions: ['Pub'], decision: 'Allow' });
     await guest.call('POST session', user);
-    expect(await guest.call('GET outbox')).toMatchObject({ messages: [], problems: [{ code: 'no-permission' }] });
+    expect(await guest.call('GET outbox')).toEqual({ messages: [] });
     await operator.call('PUT policy', { username: 'guest', resource: '*', actions: ['Get'], decision: 'Allow' });
     const ids = (await guest.call('GET outbox')).messages.map(({ id }) => id);
     const { messageId = '', offsetMessageId = '' } = (await guest.call('GET group', { group: 'ledger' })).reported?.[0] ?? {};

@@ -42,8 +42,8 @@ export class ClusterView {
     this.resends = new ResendJobs(this.client, clock, () => this.cache.clear());
   }
 
-  /** Runs a request of a viewer. @param readsBrokers false for a result that a stopped broker cannot affect */
-  async run<T>(request: () => T | Promise<T>, readsBrokers = true): Promise<T> {
+  /** Runs a request of a viewer. */
+  async run<T>(request: () => T | Promise<T>): Promise<T> {
     if (this.requests >= REQUESTS_MAX)
       throw new ApiError(
         'too-many-requests',
@@ -52,8 +52,7 @@ export class ClusterView {
     this.requests += 1;
     try {
       await this.start();
-      const result = await request();
-      return readsBrokers ? await this.withDepartedSets(result) : result;
+      return await this.withDepartedSets(await request());
     } catch (error) {
       // A connection error does not say which kind of server is away. This call throws when it is the name server.
       if (failureOf(error).code === 'broker-unreachable') await this.brokers.registered();

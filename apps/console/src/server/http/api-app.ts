@@ -22,7 +22,7 @@ export function apiApp(access: Access, { allowedHosts, readOnly, logger, outboxe
     const isChange = !route.startsWith('GET ');
     if (isChange && readOnly) throw new ApiError('read-only', 'the console is read-only');
     const input = await readInput(context, route);
-    const run = () => view.run(() => handlers[route](input, view, outboxes), route !== 'GET outbox');
+    const run = () => view.run(() => handlers[route](input, view, outboxes));
     if (!isChange) return respond(context, await view.cache.read(`${route} ${JSON.stringify(input)}`, run, () => 0));
     const target = Object.fromEntries(Object.entries(input).filter(([field]) => loggedFields.includes(field)));
     logger.log('info', 'change requested', { route, target, username, address: addressOf(context) });

@@ -1,5 +1,5 @@
 import { RequestCode } from 'rocketmq-core/protocol';
-import type { OutboxRow, Problem } from '../../api/index.js';
+import type { OutboxRow } from '../../api/index.js';
 import { isGranted } from '../access/viewer-rights.js';
 import { ApiError } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
@@ -7,12 +7,6 @@ import type { MountedOutbox } from '../mounted-outbox.js';
 import type { Handlers } from './handlers.js';
 
 const PAGE_SIZE = 100;
-/** It has neither names nor a number, because the viewer has no right to them. */
-const withheld: Problem = {
-  source: 'outbox',
-  code: 'no-permission',
-  message: 'the list has only the messages of topics for which the brokers have confirmed that you may read them',
-};
 
 /** The users of this cluster have no rights to the messages for another one. */
 const ofCluster = (outboxes: readonly MountedOutbox[], { client }: ClusterView) =>
@@ -66,8 +60,8 @@ export const outboxHandlers = {
   async 'GET outbox'({ cursor = '0' }, view, mounted) {
     const outboxes = ofCluster(mounted(), view);
     const { rows, next } = await readPage(outboxes, cursor);
-    const messages = await readable(rows, view);
-    return { messages, next, ...(messages.length < rows.length && { problems: [withheld] }) };
+    // A notice of withheld rows would reveal that other teams have failed messages.
+    return { messages: await readable(rows, view), next };
   },
   'POST outbox/retry': resolving('retry'),
   'POST outbox/discard': resolving('discard'),
