@@ -251,13 +251,14 @@ function waitingChecks(check: Check): void {
   check('lists delayed messages, without delivered and recalled ones', async ({ world }) => {
     const { admin, producer } = world;
     const topic = 'later';
+    const keys = ['job'];
     await world.fill(topic);
     const deliverAt = Math.ceil(Date.now() / 1000) * 1000 + HOUR_MS;
-    await producer.send({ topic, body: 'delivered', delayTimeLevel: 1 });
-    await producer.send({ topic, body: 'delivered', delayMs: 1000 });
-    await producer.send({ topic, body: 'level', delayTimeLevel: 17 });
-    const timed = await producer.send({ topic, body: 'timer', deliverAt });
-    await producer.recall(topic, (await producer.send({ topic, body: 'recalled', deliverAt })).recallHandle!);
+    await producer.send({ topic, body: 'delivered', delayTimeLevel: 1, keys });
+    await producer.send({ topic, body: 'delivered', delayMs: 1000, keys });
+    await producer.send({ topic, body: 'level', delayTimeLevel: 17, keys });
+    const timed = await producer.send({ topic, body: 'timer', deliverAt, keys });
+    await producer.recall(topic, (await producer.send({ topic, body: 'recalled', deliverAt, keys })).recallHandle!);
     const list = async () => (await allPages((cursor) => admin.delayed.list({ topic, cursor, scanMax: 1 }))).flatMap(({ items }) => items);
     const [timer, level] = await settled(list, [
       { topic, dueAt: deliverAt, level: undefined },
@@ -268,6 +269,14 @@ function waitingChecks(check: Check): void {
     expect(bodiesOf(await admin.messages.byId(timed.messageId, { topic }))).toEqual(['timer']);
     const { items } = await settled(() => admin.delayed.counts(), { items: [{ timers: [{ topic, waiting: 1 }] }] });
     expect(items[0]?.levels).toContainEqual({ level: 17, delayMs: HOUR_MS, waiting: 1 });
+    const find = async () => {
+      const { items: found, notices = [] } = await admin.messages.find('job', [topic], { withDelayed: true });
+      return {
+        bodies: found.map(({ body, queue }) => (queue.topic === topic ? body.toString() : `waiting ${body.toString()}`)).sort(),
+        notices,
+      };
+    };
+    await settled(find, { bodies: ['delivered', 'delivered', 'waiting level', 'waiting timer'], notices: [] });
   });
 
   check('lists open transactions, without ended ones', async ({ world }) => {
