@@ -21,6 +21,7 @@ const headings = new Map([
   ['chain-setups', 'Chains at low load and with a distant database'],
   ['pace', 'Pace of listeners'],
   ['backlog', 'Memory of a backlog'],
+  ['slow-calls', 'Memory after slow calls'],
   ['database', 'Idempotency and outbox'],
   ['joining', 'Savepoints and isolation levels'],
   ['replication', 'Replication'],
