@@ -10,6 +10,7 @@ import type { EndpointCall } from '../listener/listener-endpoint.js';
 import { Ack, isOutcome, Retry, type Outcome } from '../listener/outcome.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { batchOutcomes, resultOf, type CallResult } from '../pipeline/call-result.js';
+import { young } from '../young.js';
 import { type CallSignal, signalOf } from './call-signal.js';
 import type { DeliveryResult } from './delivery-result.js';
 
@@ -101,7 +102,7 @@ export class IdempotentBatch {
   private itemOf(message: ReceivedMessage, payload: unknown): Item {
     const { idempotent, call } = this.parts;
     const hasFailedBefore = attemptOf(message) > 1 || call.isSuspect?.(message) === true;
-    const item: Item = { message, payload, repeats: 0, count: call.postpone?.(), isAlone: hasFailedBefore };
+    const item: Item = young({ message, payload, repeats: 0, count: call.postpone?.(), isAlone: hasFailedBefore });
     try {
       item.entry = idempotent.entryOf(payload, this.parts.createContext([message]));
     } catch (error) {
@@ -121,7 +122,7 @@ export class IdempotentBatch {
 
   private sharedPart(waiting: readonly Item[]): Item[] {
     const taken = new Map<string, IdempotencyEntry>();
-    const part: Item[] = [];
+    const part: Item[] = young([]);
     for (const item of waiting) {
       const { entry, isAlone } = item;
       if (hasCopy(taken, entry)) continue;
@@ -141,7 +142,7 @@ export class IdempotentBatch {
   private async runPart(items: readonly Item[]): Promise<void> {
     const { inputFailure } = items[0] as Item;
     if (inputFailure !== undefined) return this.fail(items, this.contextOf(items), inputFailure.error);
-    const claim: Claim = { items, callSignal: this.parts.createCallSignal() };
+    const claim: Claim = young({ items, callSignal: this.parts.createCallSignal() });
     const invoke = () => this.invoke(claim.call as HandlerCall);
     try {
       const once = (task: () => Promise<unknown>) => this.runInStore(claim, task);
@@ -188,7 +189,7 @@ export class IdempotentBatch {
       const fresh = this.sort(items, ({ entry }) => (entry === undefined ? 'claimed' : stateOf(entry)));
       if (fresh.length === 0) return [];
       const context = this.contextOf(fresh, callSignal);
-      claim.call = { items: fresh, context, keyed: new KeyedCall(context, task) };
+      claim.call = young({ items: fresh, context, keyed: new KeyedCall(context, task) });
       const entries = new Map(fresh.map(({ message, entry }) => [message, entry]));
       idempotent.begin(context, (message) => entries.get(message));
       await claim.call.keyed.work(transaction);

@@ -9,6 +9,7 @@ import { Ack, isLeaseWait, isOutcome, type Outcome, outcomeIn, Retry } from '../
 import { decideFailure, outageIn } from '../listener/retry-policy.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { batchOutcomes, resultOf, type CallResult, type ReturnedResult, type ThrownResult } from '../pipeline/call-result.js';
+import { young } from '../young.js';
 import type { DeliveryResult } from './delivery-result.js';
 import { failureHint } from './failure-hint.js';
 import { FailureLog, type Consequence } from './failure-log.js';
@@ -56,7 +57,7 @@ export class ResultDecider {
     if (isOutcome(verdict)) return { ...this.outcomeResult(verdict, context, message), value };
     this.logDoubtfulSuccess(context, result);
     this.apparentFailures.checkValue(context.callState.methodValue ?? value, this.repliesTo(message));
-    return { outcome: Ack, end: 'returned', fate: 'consumed', value };
+    return young({ outcome: Ack, end: 'returned', fate: 'consumed', value });
   }
 
   /** A repeated or cancelled request is routine, but an expired one means that the service was down or too slow. */
@@ -77,7 +78,7 @@ export class ResultDecider {
       if (isStopped(context) || isOutcome(result.verdict) || outcomes.some(({ kind }) => kind !== 'ack'))
         return outcomes.map((outcome, at) => this.outcomeResult(outcome, context, messages[at] as ReceivedMessage));
       this.logDoubtfulSuccess(context, result);
-      return outcomes.map((outcome) => ({ outcome, end: 'returned', fate: 'consumed' }));
+      return outcomes.map((outcome) => young({ outcome, end: 'returned', fate: 'consumed' }));
     } catch (error) {
       return this.ofBatch(context, resultOf(context.callState, { error }));
     }

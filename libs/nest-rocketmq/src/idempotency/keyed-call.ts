@@ -3,6 +3,7 @@ import { isOutcome } from '../listener/outcome.js';
 import type { CallTransaction } from '../listener/call-state.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { resultOf, type ReturnedResult } from '../pipeline/call-result.js';
+import { young } from '../young.js';
 
 /** The call has ended without handling its message. As an error it makes the store release the key, and roll back its transaction. */
 export class NotHandled extends Error {
@@ -14,7 +15,7 @@ export class NotHandled extends Error {
 /** One call of a listener while its store holds the key of the message. */
 export class KeyedCall {
   /** Has no value until the handler has returned. */
-  result: ReturnedResult = { kind: 'returned', value: undefined, verdict: undefined };
+  result: ReturnedResult = young({ kind: 'returned', value: undefined, verdict: undefined });
   hasBegun = false;
   private running: Promise<unknown> | undefined;
   private unbind: (() => void) | undefined;

@@ -5,6 +5,7 @@ import { warnUnlessSilenced } from '../heuristic-warnings.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
 import { outboxAliasOf } from '../listener/message-ids.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
+import { young } from '../young.js';
 import { fingerprintOf } from './fingerprint.js';
 import type { IdempotencyEntry } from './idempotency-store.js';
 import type { IdempotentOptions } from './idempotent-options.js';
@@ -85,7 +86,12 @@ export class MessageKeys {
     const given = this.givenKey(payload, context);
     if (given === null) return undefined;
     if (given === undefined && keyOf !== undefined && !this.connection.isRecommended) return undefined;
-    const entry = { group: keyGroup ?? context.getGroup(), key: this.storedKey(given ?? message.messageId), ttlMs: this.ttlMs, ...claim };
+    const entry = young({
+      group: keyGroup ?? context.getGroup(),
+      key: this.storedKey(given ?? message.messageId),
+      ttlMs: this.ttlMs,
+      ...claim,
+    });
     return given === undefined ? withIdentity(entry, message, (key) => this.storedKey(key)) : entry;
   }
 

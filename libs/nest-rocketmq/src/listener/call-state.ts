@@ -1,5 +1,6 @@
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import type { Observable } from 'rxjs';
+import { young } from '../young.js';
 import type { EndpointCall, RedeliveryRule } from './listener-endpoint.js';
 import type { Outcome } from './outcome.js';
 import type { OutageReport } from './retry-policy.js';
@@ -61,7 +62,7 @@ export class CallState {
    */
   stage: 'guards' | 'interceptors' | 'pipes' | 'method' | 'unknown' | undefined;
   /** Each `Retry` and `Reject`, or list with one for a batch, that a stage has emitted since the method was last called. */
-  refusals: unknown[] = [];
+  refusals: unknown[] = young([]);
   /** The error that is on its way out through the interceptors. An outcome or another call of the method ends it, but a plain value does not. */
   passing: { readonly error: unknown } | undefined;
   /** The original error of the handler or a pipe. Nest's filters replace it before a transport sees it. */
@@ -123,7 +124,7 @@ export class CallState {
   beginMethod(): void {
     this.stage = 'method';
     this.isResultPending = true;
-    this.refusals = [];
+    this.refusals = young([]);
     this.passing = undefined;
   }
 

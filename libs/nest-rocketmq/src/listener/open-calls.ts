@@ -3,11 +3,15 @@ import { HighChurnMap } from '../high-churn.js';
 import type { CallState } from './call-state.js';
 import type { EndpointCall, Stall, StallRule } from './listener-endpoint.js';
 
-interface OpenCall {
-  readonly startedMs: number;
+// A class for the reason that `young` explains.
+class OpenCall {
   /** The same time on the wall clock. It is computed only once, so that the text of a problem stays the same. */
   since?: Date;
-  context: { readonly callState: CallState };
+
+  constructor(
+    readonly startedMs: number,
+    public context: { readonly callState: CallState },
+  ) {}
 }
 
 /** Tracks the running calls of a listener. It needs no timer, because a stall is determined when someone asks for the problems. @internal */
@@ -18,7 +22,7 @@ export class OpenCalls {
   constructor(private readonly clock: Clock) {}
 
   begin(context: OpenCall['context'], startedMs: number): void {
-    this.calls.set(context.callState.call, { startedMs, context });
+    this.calls.set(context.callState.call, new OpenCall(startedMs, context));
   }
 
   /** An idempotent batch runs its transactions in contexts of their own. */

@@ -6,6 +6,7 @@ import type { CallRecord } from '../listener/call-state.js';
 import { withClonesRestored } from '../listener/cloned-refusal.js';
 import type { DeliveryEnd } from '../listener/outcome-table.js';
 import { Ack, exceptionOf, isOutcome, isRefusal, isThrownRefusal, outcomeIn, withOutcomes, type Outcome } from '../listener/outcome.js';
+import { young } from '../young.js';
 
 interface Returned {
   /** What has left the pipeline, and becomes the reply to a request. */
@@ -31,7 +32,9 @@ export function resultOf(record: CallRecord, ending: { readonly value: unknown }
   if ('error' in ending) return { kind: 'threw', ...failureOf(record, ending.error) };
   const value = outcomeIn(ending.value) ?? ending.value;
   const verdict = verdictOf(record, withOutcomes(value));
-  return record.hasFailed ? { kind: 'recovered', value, verdict, ...failureOf(record, undefined) } : { kind: 'returned', value, verdict };
+  return record.hasFailed
+    ? { kind: 'recovered', value, verdict, ...failureOf(record, undefined) }
+    : young({ kind: 'returned', value, verdict });
 }
 
 /** The outcome of a filter decides. Otherwise, a `Retry` or `Reject` remains in effect until a later one replaces it. */

@@ -10,6 +10,7 @@ import { markIfGenerator } from '../listener/listener-warnings.js';
 import { isTestDouble } from '../listener/listener.metadata.js';
 import { warnAboutMissingModule } from '../listener/missing-module.js';
 import { offerModules } from '../listener/processing-hooks.js';
+import { young } from '../young.js';
 import { noteRefusal, whenStream } from './delivery-end.js';
 import { recordParameterDecorators } from './parameter-recorder.js';
 import { serialized } from './serial-calls.js';
@@ -36,7 +37,7 @@ export const methodRecorder: NestInterceptor = {
       isPending = false;
       state.settleMethod();
     };
-    const observer = {
+    const observer = young({
       complete: settle,
       next(value: unknown) {
         settle();
@@ -52,7 +53,7 @@ export const methodRecorder: NestInterceptor = {
         state.failure = state.passing = { error };
         state.failMethod(error);
       },
-    };
+    });
     transaction?.resume();
     // An outer interceptor, such as a queue, may continue in the asynchronous context of another message. Nest binds the method to that of `handle`.
     const handled = inDelivery(context, () => next.handle());

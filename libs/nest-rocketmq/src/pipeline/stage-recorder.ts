@@ -9,6 +9,7 @@ import { isObservable, of, tap } from 'rxjs';
 import { CallState } from '../listener/call-state.js';
 import { isThrownRefusal } from '../listener/outcome.js';
 import { isRocketMQContext } from '../listener/rocketmq.context.js';
+import { young } from '../young.js';
 import { lastValueOf, noteEmitted } from './delivery-end.js';
 import { isMethodRecorder, methodRecorder } from './method-recorder.js';
 import { recordingArgument } from './parameter-recorder.js';
@@ -25,8 +26,10 @@ function watching(interceptor: NestInterceptor, state: CallState): NestIntercept
   const error = (error: unknown) => {
     if (isThrownRefusal(error) || !isThrownRefusal(state.passing?.error)) state.passing = { error };
   };
-  const watched = (next: CallHandler) => next.handle().pipe(tap({ next: (value) => noteEmitted(state, value), error }));
-  return { intercept: (execution, next) => interceptor.intercept(execution, { handle: () => watched(next) }) };
+  const watched = (next: CallHandler) => next.handle().pipe(tap(young({ next: (value) => noteEmitted(state, value), error })));
+  return young<NestInterceptor>({
+    intercept: (execution, next) => interceptor.intercept(execution, young({ handle: () => watched(next) })),
+  });
 }
 
 /** Makes our interceptor the innermost one, wherever the decorators have put it. Nothing is known about the method of a handler that lacks it. */

@@ -34,3 +34,4 @@ export { nearestName } from './nearest-name.js';
 export { deferred, isPromise, type Deferred } from './promises.js';
 export { KIB, MIB, PAGE_SIZE, sizeOf, smallFileSizes } from './sizes.js';
 export { byteEqual, byteOutside, bytesBefore, Words } from './words.js';
+export { young } from './young.js';

@@ -1,3 +1,5 @@
+import { young } from '../base/index.js';
+
 /** Empty slots at the front from which on the array may be copied without them. */
 const EMPTY_SLOTS_MIN = 256;
 
@@ -5,7 +7,7 @@ const EMPTY_SLOTS_MIN = 256;
  * A queue with two ends. Removing the first item only advances an index: `Array.shift` would move the whole backlog for each message.
  */
 export class Deque<T> {
-  private items: (T | undefined)[] = [];
+  private items: (T | undefined)[] = young([]);
   /** Index of the first item. The slots before it are empty. */
   private head = 0;
 

@@ -1,4 +1,4 @@
-import { isProtocolViolation, ProtocolViolation } from '../base/index.js';
+import { isProtocolViolation, ProtocolViolation, young } from '../base/index.js';
 import {
   compressionType,
   decompress,
@@ -40,7 +40,7 @@ export function keysOf(properties: ReadonlyMap<string, string>): readonly string
   const text = properties.get(PropertyName.KEYS);
   if (text === undefined || text === '') return [];
   // Most messages have one key, and `split` is a call into native code.
-  return text.includes(' ') ? text.split(' ').filter((key) => key !== '') : [text];
+  return text.includes(' ') ? text.split(' ').filter((key) => key !== '') : young([text]);
 }
 
 /** Reads a single property without parsing the others. */

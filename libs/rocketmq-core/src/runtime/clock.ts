@@ -1,4 +1,4 @@
-import { OperationFailed } from '../base/index.js';
+import { OperationFailed, young } from '../base/index.js';
 import { detaching } from './detached.js';
 
 export interface Timer {
@@ -69,7 +69,7 @@ export class SystemClock implements Clock {
   after(delayMs: number, callback: () => void, kind?: 'timeout'): Timer {
     if (kind === 'timeout') return this.timeout(delayMs, callback);
     const handle = this.setTimeout(callback, Math.min(Math.max(delayMs, 0), LONGEST_TIMER_MS));
-    return { cancel: () => clearTimeout(handle) };
+    return young({ cancel: () => clearTimeout(handle) });
   }
   nextTurn(callback: () => void): void {
     this.setImmediate(callback);
@@ -88,12 +88,12 @@ export class SystemClock implements Clock {
       if (lateMs > LATE_MS) timer = this.after(Math.min(lateMs, GRACE_MAX_MS), expire);
       else expire();
     });
-    return {
+    return young({
       cancel: () => {
         isCancelled = true;
         timer.cancel();
       },
-    };
+    });
   }
 }
 

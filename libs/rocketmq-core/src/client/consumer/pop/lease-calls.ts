@@ -14,6 +14,7 @@ import {
 } from '../../../protocol/index.js';
 import { type Clock, type Logger, sleep } from '../../../runtime/index.js';
 import { isCallRefused } from '../../errors.js';
+import { HighChurnMap } from '../../high-churn-map.js';
 import type { BrokerCalls } from '../../instance/calls.js';
 import { needMaster } from '../../instance/find-master.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
@@ -66,7 +67,7 @@ export const isLeaseGone = (error: unknown): boolean => isCallRefused(error) && 
 /** Acknowledges popped messages and changes their invisible time. Calls for one message run in turn, because Apache honours only its newest handle. */
 export class LeaseCalls {
   /** The acknowledgements of this turn of the event loop, by broker name. */
-  private readonly batches = new Map<string, { readonly leases: Lease[]; readonly sent: Promise<void> }>();
+  private readonly batches = new HighChurnMap<string, { readonly leases: Lease[]; readonly sent: Promise<void> }>();
   private readonly unanswered = new Set<Promise<void>>();
 
   constructor(private readonly parts: LeaseCallsParts) {}

@@ -1,4 +1,4 @@
-import { ProtocolViolation } from '../../../base/index.js';
+import { ProtocolViolation, young } from '../../../base/index.js';
 import { decodePopLists, type MessageExt, type PopHandle, readRecords, type RetryFlag, retryFlagOf } from '../../../protocol/index.js';
 import type { PopAnswer } from '../../instance/calls.js';
 import type { Namespace } from '../../namespace/namespace.js';
@@ -50,7 +50,7 @@ function listedIn(header: PopAnswer['header'], brokerName: string): Listed[] {
         throw new ProtocolViolation(
           `the POP response contains offset ${queueOffset}, which is lower than the start offset in the same response`,
         );
-      const handle = { startOffset, popTime, invisibleTime, reviveQid, retryFlag, brokerName, queueId, queueOffset };
+      const handle = young({ startOffset, popTime, invisibleTime, reviveQid, retryFlag, brokerName, queueId, queueOffset });
       return { handle, earlierCount: counts?.[at] ?? 0 };
     }),
   );

@@ -1,3 +1,4 @@
+import { young } from '../../../base/index.js';
 import {
   type MessageQueue,
   PollingInfo,
@@ -132,7 +133,7 @@ export class PopSource {
     this.attemptId = undefined;
     const leases = poppedMessages(answer, { topic, brokerName, namespace }).map((popped): Lease => {
       const { message, handle, earlierCount } = popped;
-      return {
+      return young({
         message,
         queue: this.queueOf(handle),
         earlierCount,
@@ -140,7 +141,7 @@ export class PopSource {
         deadlineMs,
         outlivesDeadline: answer.header.keepsExpired === true,
         changing: undefined,
-      };
+      });
     });
     // An answer that has waited in the socket of a frozen process has messages that other members may have by now.
     return clock.monotonic() < deadlineMs ? this.filter.sort(leases, choice) : [];

@@ -1,4 +1,4 @@
-import { isPromise, messageOf } from '../../../../base/index.js';
+import { isPromise, messageOf, young } from '../../../../base/index.js';
 import { queueText } from '../../../message-queues.js';
 import type { BatchResult, ConsumeContext, OutageReport, ReceivedMessage, RequestCaller, SendReply } from '../../../message-types.js';
 import { attemptOf, messageIdOf, receivedMessage } from '../../../received-message.js';
@@ -11,14 +11,17 @@ type ListenerCallParts = Pick<DeliveryParts, 'group' | 'listener' | 'figures' | 
 
 const RETRY: Verdict = { kind: 'retry' };
 
-/** The messages of a run as the listener gets them. */
-interface ReadMessages {
-  readonly run: DeliveryRun;
-  readonly received: readonly ReceivedMessage[];
-  /** Messages that the listener does not get. Undefined when all are readable, as nearly always. */
-  readonly unreadable: ReadonlySet<CachedMessage> | undefined;
+/** The messages of a run as the listener gets them. It is a class for the reason that `young` explains. */
+class ReadMessages {
   /** Messages that the listener has put back. */
   putBack: Set<ReceivedMessage | undefined> | undefined;
+
+  constructor(
+    readonly run: DeliveryRun,
+    readonly received: readonly ReceivedMessage[],
+    /** Messages that the listener does not get. Undefined when all are readable, as nearly always. */
+    readonly unreadable: ReadonlySet<CachedMessage> | undefined,
+  ) {}
 }
 
 /**
@@ -173,7 +176,7 @@ function concluded({ figures, repeats }: ListenerCallParts, { run, received, unr
 
 function read(run: DeliveryRun, { logger }: ListenerCallParts): ReadMessages {
   const { queue } = run.processQueue;
-  const received: ReceivedMessage[] = [];
+  const received: ReceivedMessage[] = young([]);
   let unreadable: Set<CachedMessage> | undefined;
   for (const cached of run.messages) {
     try {
@@ -187,5 +190,5 @@ function read(run: DeliveryRun, { logger }: ListenerCallParts): ReadMessages {
     }
   }
   run.share.runningBytes += run.bodyBytes;
-  return { run, received, unreadable, putBack: undefined };
+  return new ReadMessages(run, received, unreadable);
 }

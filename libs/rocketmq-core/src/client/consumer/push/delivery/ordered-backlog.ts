@@ -1,9 +1,12 @@
+import { young } from '../../../../base/index.js';
 import { eventClock, type Clock, type Timer } from '../../../../runtime/index.js';
 import { FAILURES_MIN, type UnblockResult } from '../../../application-problems.js';
 import { Deque } from '../../../deque.js';
 import type { BatchWait } from './batch-wait.js';
 import type { DeliveryShare } from './delivery-shares.js';
 import type { CachedMessage } from './process-queue.js';
+
+const NO_MESSAGES: readonly CachedMessage[] = [];
 
 export interface NextBatch {
   readonly messages: readonly CachedMessage[];
@@ -15,7 +18,7 @@ export interface NextBatch {
 export class OrderedBacklog {
   private readonly waiting = new Deque<CachedMessage>();
   /** The messages of the running call, until they are settled. */
-  inCall: readonly CachedMessage[] = [];
+  inCall = NO_MESSAGES;
   private pauseTimer: Timer | undefined;
   /** The share for whose place it waits. */
   awaited: DeliveryShare | undefined;
@@ -56,7 +59,7 @@ export class OrderedBacklog {
 
   /** The next messages, at most `countMax`, up to the first that does not belong to them. They stay in the backlog until they are done. */
   nextBatch(countMax: number, belongs: (message: CachedMessage) => boolean): NextBatch {
-    const messages: CachedMessage[] = [];
+    const messages: CachedMessage[] = young([]);
     for (let index = 0; index < this.waiting.length; index += 1) {
       const message = this.waiting.at(index) as CachedMessage;
       if (message.done) continue;
@@ -71,6 +74,10 @@ export class OrderedBacklog {
     const extracted = this.waiting.extract((message) => messages.has(message) && !this.inCall.includes(message));
     this.dropDone();
     return extracted;
+  }
+
+  endCall(): void {
+    this.inCall = NO_MESSAGES;
   }
 
   dropDone(): void {

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../../runtime/index.js';
+import { HighChurnMap } from '../../../high-churn-map.js';
 import type { OrderedBacklog } from './ordered-backlog.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 
@@ -9,7 +10,7 @@ import type { CachedMessage, DeliveryQueue } from './process-queue.js';
  * overtaken: otherwise all finished messages behind them would come twice.
  */
 export class OrderedQueue {
-  readonly backlogs = new Map<string, OrderedBacklog>();
+  readonly backlogs = new HighChurnMap<string, OrderedBacklog>();
   /** Backlogs that have a place. */
   workingCount = 0;
   /** Backlogs that wait for a place. */

@@ -2,6 +2,7 @@ import { OperationFailed } from '../../../../base/index.js';
 import type { MessageQueue } from '../../../../protocol/index.js';
 import { countdown, waitAtMost } from '../../../../runtime/index.js';
 import type { UnblockResult } from '../../../application-problems.js';
+import { HighChurnMap } from '../../../high-churn-map.js';
 import { within } from '../../../instance/deadline.js';
 import { queueKey, queueText } from '../../../message-queues.js';
 import { hungCall } from '../../../problems/obstacles.js';
@@ -57,9 +58,9 @@ function hasCallFor(queue: MessageQueue, candidates: Iterable<OrderedQueue>): bo
  */
 export class OrderlyDelivery implements Delivery {
   readonly shares: DeliveryShares;
-  private readonly queues = new Map<DeliveryQueue, OrderedQueue>();
+  private readonly queues = new HighChurnMap<DeliveryQueue, OrderedQueue>();
   /** The backlogs that wait for a place of each share, oldest first. */
-  private readonly ready: ReadonlyMap<DeliveryShare, Map<OrderedBacklog, OrderedQueue>>;
+  private readonly ready: ReadonlyMap<DeliveryShare, HighChurnMap<OrderedBacklog, OrderedQueue>>;
   /** Lost queues whose calls still run. */
   private readonly lostInCall = new Set<OrderedQueue>();
   private readonly hungCalls = new Map<DeliveryRun, Attempts>();
@@ -82,7 +83,7 @@ export class OrderlyDelivery implements Delivery {
       hung: (run, afterMs) => this.reportHung(run, afterMs),
     });
     this.guard = parts.tracking && new CrashGuard(parts, parts.tracking, this.runs, (run) => this.runs.open && this.isOwned(run));
-    this.ready = new Map(parts.shares.all.map((share) => [share, new Map<OrderedBacklog, OrderedQueue>()]));
+    this.ready = new Map(parts.shares.all.map((share) => [share, new HighChurnMap<OrderedBacklog, OrderedQueue>()]));
   }
 
   get running(): number {
@@ -122,7 +123,7 @@ export class OrderlyDelivery implements Delivery {
 
   waitingFor(share: DeliveryShare): number {
     let count = 0;
-    for (const backlog of this.ready.get(share)?.keys() ?? []) count += backlog.length;
+    for (const [backlog] of this.ready.get(share) ?? []) count += backlog.length;
     return count;
   }
 
@@ -188,7 +189,7 @@ export class OrderlyDelivery implements Delivery {
   async stop(deadlineMs: number): Promise<void> {
     const leftMs = countdown(this.parts.clock, deadlineMs);
     this.windDown(deadlineMs);
-    if (this.parts.isByKey) await Promise.all([...this.queues.keys()].map((processQueue) => this.close(processQueue, deadlineMs)));
+    if (this.parts.isByKey) await Promise.all([...this.queues.values()].map(({ processQueue }) => this.close(processQueue, deadlineMs)));
     await this.runs.stop(leftMs());
     const removals = [...this.queues.values()].flatMap(({ backlogs }) => [...backlogs.values()].flatMap(({ removal }) => removal ?? []));
     if (removals.length > 0) await waitAtMost(this.parts.clock, leftMs(), Promise.all(removals));
@@ -210,7 +211,7 @@ export class OrderlyDelivery implements Delivery {
   }
 
   private endRemoval(queue: OrderedQueue, backlog: OrderedBacklog): void {
-    backlog.inCall = [];
+    backlog.endCall();
     backlog.removal = backlog.onPlaceFreed = undefined;
     this.endWork(queue, backlog);
     this.pump();
@@ -298,7 +299,8 @@ export class OrderlyDelivery implements Delivery {
     for (const [share, backlogs] of this.ready) {
       for (const [backlog, queue] of backlogs) {
         if (!this.runs.mayBegin(share)) break;
-        if (hasCallFor(queue.processQueue.queue, this.lostInCall)) continue;
+        // A listener can cause a nested `pump`, and the iteration may then return backlogs that no longer wait.
+        if (backlog.awaited !== share || hasCallFor(queue.processQueue.queue, this.lostInCall)) continue;
         this.lineUp(queue, backlog, undefined);
         if (this.dueShare(queue, backlog) === share) void this.work(queue, backlog, share);
         else queue.checkIdle();
@@ -348,7 +350,7 @@ export class OrderlyDelivery implements Delivery {
     }
     if (verdicts === undefined) this.complete(queue, backlog, run.messages);
     else await this.settleEach(queue, backlog, run, verdicts).then(() => this.guard?.settled(run));
-    backlog.inCall = [];
+    backlog.endCall();
   }
 
   private async settleEach(queue: OrderedQueue, backlog: OrderedBacklog, run: DeliveryRun, verdicts: readonly Verdict[]): Promise<void> {
@@ -396,7 +398,7 @@ export class OrderlyDelivery implements Delivery {
     backlog.inCall = [cached];
     if (await this.parts.giveUp(cached, queue.processQueue.queue, cached.lastFailure?.reason)) this.complete(queue, backlog, [cached]);
     else this.suspend(queue, backlog, REPEAT_MS);
-    backlog.inCall = [];
+    backlog.endCall();
   }
 
   private suspend(queue: OrderedQueue, backlog: OrderedBacklog, pauseMs: number | undefined): void {

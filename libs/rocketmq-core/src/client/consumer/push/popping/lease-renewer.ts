@@ -7,7 +7,7 @@ import { messageIdOf } from '../../../received-message.js';
 import { isLeaseGone, type Lease, type LeaseCalls } from '../../pop/lease-calls.js';
 import type { Delivery } from '../delivery/delivery.js';
 import type { DeliveryShare } from '../delivery/delivery-shares.js';
-import { type LeasedMessage, LeasedQueue } from './leased-queue.js';
+import { LeasedMessage, LeasedQueue } from './leased-queue.js';
 import { type PopRetryParts, retryPopped } from './pop-retries.js';
 import type { FailedMessage } from '../delivery/redelivery.js';
 import type { Failure } from '../delivery/verdicts.js';
@@ -144,7 +144,7 @@ export class LeaseRenewer {
     const known = this.byQueue.get(queue);
     // A broker hands out more of an ordered queue only when it no longer knows the earlier leases.
     if (known !== undefined && this.parts.settings.orderly && (known.count > 0 || known.dropped)) this.drop(known);
-    known?.acknowledged.clear();
+    known?.beginBatch();
     return this.byQueue.get(queue) ?? this.createQueue(queue, message.topic);
   }
 
@@ -165,7 +165,7 @@ export class LeaseRenewer {
     const { message, earlierCount: localFailures } = lease;
     const share = this.parts.delivery.shares.of(message, queue.queue);
     const isInterrupted = lease.outlivesDeadline && (localFailures > 0 || this.parts.clock.monotonic() < this.takeoverUntilMs);
-    const leased = { message, isInterrupted, bounds: undefined, localFailures, done: false, lease, share, isHandedBack: false };
+    const leased = new LeasedMessage(lease, share, isInterrupted);
     queue.add(leased);
     return leased;
   }

@@ -1,14 +1,26 @@
 import type { MessageExt, MessageQueue } from '../../../../protocol/index.js';
+import { HighChurnMap } from '../../../high-churn-map.js';
 import type { Lease } from '../../pop/lease-calls.js';
 import type { DeliveryShare } from '../delivery/delivery-shares.js';
 import type { CachedMessage, DeliveryQueue } from '../delivery/process-queue.js';
 
-/** A popped message that waits for its listener, or is in a call. */
-export interface LeasedMessage extends CachedMessage {
-  readonly lease: Lease;
-  readonly share: DeliveryShare;
+/** A popped message that waits for its listener, or is in a call. It is a class for the reason that `young` explains. */
+export class LeasedMessage implements CachedMessage {
+  readonly message: MessageExt;
+  readonly bounds = undefined;
+  localFailures: number;
+  done = false;
   /** Whether the message has gone back to its broker or its lease is lost, so that the end of its call must not acknowledge it. */
-  isHandedBack: boolean;
+  isHandedBack = false;
+
+  constructor(
+    readonly lease: Lease,
+    readonly share: DeliveryShare,
+    readonly isInterrupted: boolean,
+  ) {
+    this.message = lease.message;
+    this.localFailures = lease.earlierCount;
+  }
 }
 
 interface LeasedQueueOwner {
@@ -21,13 +33,13 @@ interface LeasedQueueOwner {
 /** The popped messages of one queue that this consumer is responsible for. Unlike a `ProcessQueue` it has no offset: each message is settled by itself. */
 export class LeasedQueue implements DeliveryQueue {
   /** In the order of their arrival. */
-  private readonly held = new Map<MessageExt, LeasedMessage>();
+  private readonly held = new HighChurnMap<MessageExt, LeasedMessage>();
   private heldBytes = 0;
   private isDropped = false;
   /** Messages that are done, and whose acknowledgement has no answer yet. */
   ackingCount = 0;
   /** With order: the acknowledged leases of the current batch, and the connection that took the last of them. */
-  readonly acknowledged = new Set<Lease>();
+  acknowledged = new Set<Lease>();
   ackSession: number | undefined;
 
   constructor(
@@ -59,6 +71,11 @@ export class LeasedQueue implements DeliveryQueue {
     const { first } = this;
     // For good: the delivery may have ignored a result, so a renewal that arrives late must not bring the queue back.
     return (this.isDropped ||= first !== undefined && this.owner.blocks(first));
+  }
+
+  /** Replaces the set, because a cleared one would keep its leases for the reason that `HighChurnMap` explains. */
+  beginBatch(): void {
+    if (this.acknowledged.size > 0) this.acknowledged = new Set();
   }
 
   drop(): void {
