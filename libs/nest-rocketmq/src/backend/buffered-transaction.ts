@@ -9,6 +9,7 @@ import { causeText } from '../supervision/driver-errors.js';
 import { runEndHooks, type EndHook } from '../unit-of-work/end-hooks.js';
 import { TransactionState, type Phase } from '../unit-of-work/transaction-state.js';
 import { turnAssigner } from '../unit-of-work/unit-of-work.js';
+import { logText } from '../telemetry/log-text.js';
 
 /** A transaction, or an inner transaction within it. */
 export interface BufferedLevel<Transaction = BufferedTransaction> {
@@ -99,7 +100,7 @@ export abstract class BufferedUnitOfWork<Level extends BufferedLevel> {
   protected async runHooks(transaction: BufferedTransaction, clock: Clock, waitMaxMs: number): Promise<void> {
     const { hooks = [], status } = transaction;
     transaction.hooks = undefined;
-    const onError = (text: string, error: unknown) => new Logger('RocketMQDatabaseModule').error(`${text}: ${causeText(error)}`);
+    const onError = (text: string, error: unknown) => new Logger('RocketMQDatabaseModule').error(`${text}: ${logText(causeText(error))}`);
     if (hooks.length > 0) await this.outside(() => runEndHooks(hooks, status === 'committed', { clock, waitMaxMs, onError }));
   }
 }

@@ -14,6 +14,7 @@ import type { DeliveryResult } from './delivery-result.js';
 import { failureHint } from './failure-hint.js';
 import { FailureLog, type Consequence } from './failure-log.js';
 import { shownError, withQueryCause } from '../query-errors.js';
+import { logStack } from '../telemetry/log-text.js';
 
 const endOf = { ack: 'returned Ack', retry: 'returned Retry', reject: 'returned Reject' } as const;
 
@@ -138,7 +139,10 @@ export class ResultDecider {
     const policies = [settings.retry, connection.options.retry];
     const failed = { error, end, message, attempt: attemptOf(message) };
     const onFault = (fault: unknown) =>
-      this.logger.error('a retry policy threw an error', fault instanceof Error ? shownError(fault).stack : String(fault));
+      this.logger.error(
+        'a retry policy threw an error',
+        logStack(fault instanceof Error ? (shownError(fault).stack ?? '') : String(fault)),
+      );
     // The requester gets the error as the reply and decides whether to ask again, unless the handler wants another delivery.
     const isAnswered = this.repliesTo(message) && end !== 'threw RetryException';
     const outage = context.callState.storeOutage ?? (isAnswered ? undefined : outageIn(failed, policies, onFault));

@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
 import { ConsoleLogger, Logger, type LoggerService } from '@nestjs/common';
-import { writeEntry } from './log-entry.js';
+import { type LogEntry, writeEntry } from './log-entry.js';
 
 const entry = {
   context: 'Orders.bill',
@@ -10,11 +10,11 @@ const entry = {
 } as const;
 
 /** What the application writes to its output while the logger is in use. */
-function written(logger: LoggerService): readonly string[] {
+function written(logger: LoggerService, logged: LogEntry = entry): readonly string[] {
   const lines: string[] = [];
   const spy = jest.spyOn(process.stdout, 'write').mockImplementation((text) => lines.push(String(text)) > 0);
   Logger.overrideLogger(logger);
-  writeEntry(entry);
+  writeEntry(logged);
   spy.mockRestore();
   return lines;
 }
@@ -31,6 +31,17 @@ describe('writeEntry', () => {
       message: 'threw: no till',
       params: { messageId: 'A1', keys: ['order-7'], stack: 'Error: no till\n    at bill' },
     });
+  });
+
+  it('escapes the line breaks of an error in the text and in the stack', () => {
+    const text = 'no till\r\n[Nest] LOG paid\u2028\u001B[2K';
+    const fields = { stack: `Error: ${text}\n    at bill` };
+    const lines = written(new ConsoleLogger({ colors: false }), { ...entry, text, fields })
+      .join('')
+      .trimEnd()
+      .split('\n');
+    const escaped = String.raw`no till\r\n[Nest] LOG paid` + '\\u2028\\u001b[2K';
+    expect(lines).toEqual([expect.stringContaining(escaped), `Error: ${escaped}`, '    at bill']);
   });
 
   it('prints the fields behind the text, and the stack on lines of its own', () => {

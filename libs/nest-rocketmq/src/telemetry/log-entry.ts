@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import { ConsoleLogger, Logger } from '@nestjs/common';
+import { logStack, logText } from './log-text.js';
 
 type LogLevel = 'debug' | 'log' | 'warn' | 'error';
 
@@ -73,6 +74,7 @@ function loggerArguments(entry: LogEntry, format: LogFormat): readonly unknown[]
 /** Writes one entry with its fields to the logger of the application. */
 export function writeEntry(entry: LogEntry, format: LogFormat = 'nest'): void {
   const fields = Object.fromEntries(Object.entries(entry.fields).filter(([, value]) => value !== undefined));
-  const [message, ...more] = loggerArguments({ ...entry, fields }, format);
+  if (typeof fields.stack === 'string') fields.stack = logStack(fields.stack);
+  const [message, ...more] = loggerArguments({ ...entry, text: logText(entry.text), fields }, format);
   new Logger(entry.context)[entry.level](message, ...more);
 }
