@@ -28,7 +28,8 @@ export const headerTypeOf = (headerWord: number): number => headerWord >>> 24;
  */
 export function checkPrefix(bytes: Buffer, at: number, limits: FrameLimits): number {
   const length = readInt32(bytes, at);
-  if (length < PREFIX_SIZE - LENGTH_SIZE || length > limits.frameSizeMax) throw new ProtocolViolation(`invalid frame length ${length}`);
+  if (length < PREFIX_SIZE - LENGTH_SIZE) throw new ProtocolViolation(`invalid frame length ${length}`);
+  if (length > limits.frameSizeMax) throw new ProtocolViolation(`frame length ${length} exceeds the limit of ${limits.frameSizeMax} bytes`);
   const headerWord = readInt32(bytes, at + LENGTH_SIZE);
   if (headerTypeOf(headerWord) > 1) throw new ProtocolViolation(`unknown serialization type ${headerTypeOf(headerWord)}`);
   const headerSize = headerSizeOf(headerWord);
