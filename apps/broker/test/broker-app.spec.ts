@@ -158,6 +158,7 @@ describe('rocketmq-broker', () => {
       ['rocketmq_abandoned_transactions_total', apacheMetrics.get('rocketmq_rollback_messages_total')],
       ['rocketmq_thread_pauses_total', ofThread],
       ['rocketmq_thread_pause_seconds_total', ofThread],
+      ['rocketmq_log_lost_lines_total', { type: 'counter', labels: [] }],
     ]);
     const shown = [...text.matchAll(/^# TYPE (\S+) (\S+)$/gm)].map(([, name = '', type]) => ({ name, type }));
     expect(shown.length).toBeGreaterThan(12);

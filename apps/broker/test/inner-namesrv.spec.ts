@@ -24,7 +24,7 @@ describe('rocketmq-broker with a name server inside', () => {
       storePathRootDir: join(folder, 'store'),
     };
     const argv = Object.entries(flags).flatMap(([key, value]) => [`--${key}`, value]);
-    return { program, end: runBroker(program.door(argv, { ROCKETMQ_LISTEN_PORT: '0', ...env })) };
+    return { program, port, end: runBroker(program.door(argv, { ROCKETMQ_LISTEN_PORT: '0', ...env })) };
   }
 
   it('runs a name server and a controller, which the variables of the broker do not configure', async () => {
@@ -70,12 +70,12 @@ describe('rocketmq-broker with a name server inside', () => {
   });
 
   it('lets its variables override its file, and names a misspelled one', async () => {
-    const { program, end } = await run(['enableControllerInNamesrv=true'], {
+    const { program, port, end } = await run(['enableControllerInNamesrv=true'], {
       ROCKETMQ_INNER_NAMESRV_ENABLE_CONTROLLER_IN_NAMESRV: 'false',
       ROCKETMQ_INNER_NAMESRV_LISTEN_PROT: '1',
     });
     await program.line(
-      'the unknown variable ROCKETMQ_INNER_NAMESRV_LISTEN_PROT is ignored (did you mean ROCKETMQ_INNER_NAMESRV_LISTEN_PORT?)',
+      `the unknown variable ROCKETMQ_INNER_NAMESRV_LISTEN_PROT is ignored (did you mean ROCKETMQ_INNER_NAMESRV_LISTEN_PORT? listenPort=${port} is in effect)`,
     );
     const { management } = await program.line('ready');
     expect(await (await fetch(`${String(management)}/readyz/controller`)).json()).toEqual({ status: 'off' });

@@ -1,5 +1,6 @@
 import { Command, CommanderError } from 'commander';
-import { isInvalidInput, isLoopback, isOperationFailed, type Logger } from 'rocketmq-core/client';
+import { isInvalidInput, isLoopback, isOperationFailed } from 'rocketmq-core/client';
+import { type LogStream, programLogger, withoutFlagValue } from 'rocketmq-core/internal';
 import { clientOptionsOf, type ConnectionFlags, connectionOptions } from './connection/connection-options.js';
 import { DEFAULT_HOST, DEFAULT_PORT, startConsole, type StartOptions } from './server/index.js';
 
@@ -8,7 +9,7 @@ export interface ConsoleProcess {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly stdout: { write(text: string): unknown };
-  readonly stderr: { write(text: string): unknown };
+  readonly stderr: LogStream;
   /** Resolves when the program is to end. */
   readonly stopped: Promise<unknown>;
 }
@@ -36,7 +37,11 @@ function parseFlags({ args, stdout, stderr }: ConsoleProcess): Flags {
       (text, earlier: string[] = []) => [...earlier, ...text.split(',')],
     )
     .option('--allowAnonymous', 'allow anonymous access on any address, not just on loopback')
-    .configureOutput({ writeOut: (text) => stdout.write(text), writeErr: (text) => stderr.write(text) })
+    .configureOutput({
+      writeOut: (text) => stdout.write(text),
+      writeErr: (text) => stderr.write(text),
+      outputError: (text, write) => write(withoutFlagValue(text)),
+    })
     .exitOverride()
     .parse(args, { from: 'user' })
     .opts<Flags>();
@@ -45,7 +50,9 @@ function parseFlags({ args, stdout, stderr }: ConsoleProcess): Flags {
 /** The program `rocketmq-console`. @returns the exit code */
 export async function runConsole(process: ConsoleProcess): Promise<number> {
   const { env, stdout, stderr, stopped } = process;
-  const logger: Logger = { log: (level, msg, fields) => stderr.write(`${JSON.stringify({ time: new Date(), level, msg, ...fields })}\n`) };
+  const logger = programLogger(stderr, (output) => ({
+    log: (level, msg, fields) => output.write(`${JSON.stringify({ time: new Date(), level, msg, ...fields })}\n`),
+  }));
   try {
     const { host, port, readOnly, allowedHosts, allowAnonymous, ...flags } = parseFlags(process);
     const connection = clientOptionsOf(flags, env);

@@ -117,7 +117,9 @@ describe('rocketmq-namesrv', () => {
     const end = runNamesrv(program.door([...ports(), '-c', file]));
     await program.line('ready');
     const warnings = program.lines.filter(({ level }) => level === 'warn');
-    expect(warnings.map(({ keys }) => keys)).toEqual(['orderMesageEnable (orderMessageEnable?), brokerRack']);
+    expect(warnings.map(({ keys }) => keys)).toEqual([
+      'orderMesageEnable (orderMessageEnable? orderMessageEnable=false is in effect), brokerRack',
+    ]);
     program.signals.emit('SIGTERM');
     expect(await end).toBe(0);
   });

@@ -8,7 +8,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
 
 const { ChildServer } = await import('./child-server.js');
 // With a callback, a send to a closed channel raises no error event.
-const server = new ChildServer((report) => void process.send?.(report, undefined, undefined, () => undefined), process.env);
+const server = new ChildServer((report, onSent) => void process.send?.(report, undefined, undefined, () => onSent?.()), process.env);
 // Node keeps the messages that arrive before the first listener.
 process.on('message', (request: Parameters<typeof server.serve>[0]) => void server.serve(request));
 

@@ -1,5 +1,5 @@
 import { createBroker, type Metric } from 'rocketmq-core/broker';
-import { forEachInSlices, messageOf, SystemClock } from 'rocketmq-core/internal';
+import { boundedEntry, forEachInSlices, messageOf, SystemClock } from 'rocketmq-core/internal';
 import { type Logger, type LogLevel, managementAsks, type ProcessDoor } from 'rocketmq-core/service';
 import { BrokerHost, openGateway } from 'rocketmq-server/monitoring';
 import type { BrokerAppSettings } from '../broker-settings.js';
@@ -9,6 +9,8 @@ import type { Report, Request } from './messages.js';
 const STATUS_PERIOD_MS = 500;
 /** Serializing the samples of thousands of groups in one turn would block the broker. */
 const SAMPLES_PER_TURN = 1000;
+/** Log lines that wait for a parent that is stalled, for example by a suspended terminal. Later lines are lost. */
+const UNSENT_LINES_MAX = 1000;
 const LEVELS: readonly LogLevel[] = ['debug', 'info', 'warn', 'error'];
 
 function* piecesOf(metrics: readonly Metric[]): Iterable<Metric> {
@@ -22,10 +24,12 @@ export class ChildServer {
   private host: BrokerHost | undefined;
   private stop: ((deadlineMs: number) => Promise<void>) | undefined;
   private logLevel: LogLevel = 'info';
+  private unsentLines = 0;
+  private lostLines = 0;
   private readonly logger: Logger = { log: (level, message, fields) => this.log(level, message, fields) };
 
   constructor(
-    private readonly send: (report: Report) => void,
+    private readonly send: (report: Report, onSent?: () => void) => void,
     private readonly env: ProcessDoor['env'],
   ) {
     setInterval(() => this.sendStatus(), STATUS_PERIOD_MS).unref();
@@ -101,13 +105,27 @@ export class ChildServer {
     this.send({ kind: 'status', status: { health: host?.health() ?? up, readiness } });
   }
 
-  private log(level: LogLevel, message: string, fields: object | undefined): void {
+  private log(level: LogLevel, text: string, allFields: Parameters<Logger['log']>[2]): void {
     if (LEVELS.indexOf(level) < LEVELS.indexOf(this.logLevel)) return;
+    if (this.unsentLines >= UNSENT_LINES_MAX) {
+      this.lostLines += 1;
+      return;
+    }
+    const [message, fields] = boundedEntry(text, allFields);
+    const onSent = () => this.noteSent();
+    this.unsentLines += 1;
     try {
-      this.send({ kind: 'log', level, message, fields });
+      this.send({ kind: 'log', level, message, fields }, onSent);
     } catch (error) {
       // A field that cannot be cloned must not fail the code that logs it.
-      this.send({ kind: 'log', level, message, fields: { fieldsLost: messageOf(error) } });
+      this.send({ kind: 'log', level, message, fields: { fieldsLost: messageOf(error) } }, onSent);
     }
+  }
+
+  private noteSent(): void {
+    this.unsentLines -= 1;
+    if (this.lostLines === 0) return;
+    this.send({ kind: 'lostLines', count: this.lostLines });
+    this.lostLines = 0;
   }
 }

@@ -1,4 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process';
+import type { Readable, Writable } from 'node:stream';
 import type { Metric } from 'rocketmq-core/broker';
 import { type Logger, OperationFailed } from 'rocketmq-core/service';
 import type { Command, Report, Request, Status } from './messages.js';
@@ -10,6 +11,17 @@ interface PendingCall {
   readonly resolve: (value: string | undefined) => void;
   readonly reject: (error: Error) => void;
   readonly onMetric: ((metric: Metric) => void) | undefined;
+}
+
+const OUTPUT_BACKLOG_MAX = 1024 * 1024;
+
+/** A child must not inherit its standard streams: that would make a pipe blocking for the parent too, so that a stalled reader would stop both. */
+function passOn(source: Readable | null, output: Writable, { lostLines }: Logger): void {
+  source?.on('data', (bytes: Buffer) => {
+    const lose = () => lostLines?.add(bytes.toString().split('\n').length - 1);
+    if (output.writableLength >= OUTPUT_BACKLOG_MAX) lose();
+    else output.write(bytes, (error) => error && lose());
+  });
 }
 
 /** A child process, as its parent sees it. */
@@ -33,8 +45,11 @@ export class Child {
     // The child inherits the options of Node. It writes to standard error only when Node reports a crash or a warning.
     const child = (this.process = fork(new URL('./child-main.js', import.meta.url), [name], {
       serialization: 'advanced',
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+      // The child holds our standard output without using it, so that a reader of the log sees its end only when all stores are closed.
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc', process.platform === 'win32' ? 'ignore' : process.stdout.fd],
     }));
+    passOn(child.stdout, process.stdout, logger);
+    passOn(child.stderr, process.stderr, logger);
     child.on('message', (report: Report) => this.receive(report));
     this.ended = new Promise<string>((resolve) => {
       child.on('exit', (code, signal) => resolve(signal === null ? `exited with code ${code}` : `was killed by ${signal}`));
@@ -95,6 +110,8 @@ export class Child {
     switch (report.kind) {
       case 'log':
         return this.logger.log(report.level, report.message, { process: this.name, ...report.fields });
+      case 'lostLines':
+        return this.logger.lostLines?.add(report.count);
       case 'status':
         this.lastStatus = report.status;
         return;

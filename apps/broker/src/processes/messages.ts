@@ -30,6 +30,8 @@ export type Report =
   | { readonly kind: 'error'; readonly id: number; readonly reason: string }
   | { readonly kind: 'metric'; readonly id: number; readonly metric: Metric }
   | { readonly kind: 'log'; readonly level: LogLevel; readonly message: string; readonly fields: object | undefined }
+  /** Log lines that the child has dropped, because the parent was not reading them. */
+  | { readonly kind: 'lostLines'; readonly count: number }
   | { readonly kind: 'status'; readonly status: Status }
   /** The store can never work again. */
   | { readonly kind: 'failure'; readonly reason: string };

@@ -38,6 +38,7 @@ export function withCanonicalNames(args: readonly string[], program: Command, is
   const index = args.findIndex((word, at) => !word.startsWith('-') && !takesValue(program, args[at - 1]));
   const word = args[index];
   if (word === undefined) return [...args];
+  if (!isHelp) refuseUnknownFlag(program, args[index - 1]);
   if (firstWords().includes(word.toLowerCase())) return [...args.slice(0, index), ...expanded(args.slice(index), program, isHelp)];
   const name = canonicalName(word, ['help', ...program.commands.map((command) => command.name())]);
   let rest = args.slice(index + 1);
@@ -48,6 +49,14 @@ export function withCanonicalNames(args: readonly string[], program: Command, is
 
 const takesValue = (command: Command | undefined, word = '') =>
   command?.options.some(({ required, short, long }) => required && (word === short || word === long)) === true;
+
+/** The next word may be the flag's value, such as a password, which an error about a wrong command or operand would repeat. */
+function refuseUnknownFlag(command: Command, word = ''): void {
+  const flags = command.options.flatMap(({ long }) => long ?? []);
+  if (!/^--[\w.-]+$/.test(word) || flags.includes(word)) return;
+  const nearest = nearestName(word, flags);
+  command.error(`error: unknown option '${word}'${nearest === undefined ? '' : `\n(Did you mean ${nearest}?)`}`);
+}
 
 /** `send orders -k 7 hello` becomes `sendMessage --topic=orders -k 7 --body=hello`. After `--`, an operand may begin with a hyphen. */
 function expanded(args: readonly string[], program: Command, isHelp: boolean): string[] {
@@ -64,7 +73,10 @@ function expanded(args: readonly string[], program: Command, isHelp: boolean): s
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     if (word === '--') words.push(...rest.splice(0).map(asOperand));
     else if (takesValue(command, word)) words.push(word, ...rest.splice(0, 1));
-    else words.push(/^-./.test(word) ? word : asOperand(word));
+    else if (/^-./.test(word)) {
+      if (command !== undefined && !isHelp && operands.length > 0) refuseUnknownFlag(command, word);
+      words.push(word);
+    } else words.push(asOperand(word));
   }
   return words;
 }

@@ -3,6 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { isLoopback, OperationFailed } from 'rocketmq-core/client';
+import { withoutFlagValue } from 'rocketmq-core/internal';
 import type { ProcessDoor } from 'rocketmq-core/service';
 import type { DevOptions } from 'rocketmq-server/dev';
 import { messageOf, UsageError } from './definition/errors.js';
@@ -31,7 +32,7 @@ const parseFlags = ({ argv, stdout, stderr }: ProcessDoor): DevFlags =>
     .configureOutput({
       writeOut: (text) => stdout.write(text),
       writeErr: (text) => stderr.write(text),
-      outputError: (text, write) => write(text.replace(/^error:/, 'rocketmq dev:')),
+      outputError: (text, write) => write(withoutFlagValue(text).replace(/^error:/, 'rocketmq dev:')),
     })
     .parse(argv, { from: 'user' })
     .opts<DevFlags>();

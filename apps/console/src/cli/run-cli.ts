@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { createRequire } from 'node:module';
 import type { Readable } from 'node:stream';
 import { Argument, Command, CommanderError, Option } from 'commander';
+import { withoutFlagValue } from 'rocketmq-core/internal';
 import { clientOptionsOf, type ConnectionFlags, connectionOptions } from '../connection/connection-options.js';
 import { withCanonicalNames } from './command-names.js';
 import { commandGroups } from './commands/command-groups.js';
@@ -61,7 +62,7 @@ function createProgram(stdout: Sink, stderr: Sink, run: (command: CommandDefinit
     .configureOutput({
       writeOut: (text) => stdout.write(text),
       writeErr: (text) => stderr.write(printableLines(text)),
-      outputError: (text, write) => write(text.replace(/^error:/, 'rocketmq:')),
+      outputError: (text, write) => write(withoutFlagValue(text).replace(/^error:/, 'rocketmq:')),
     });
   addCommonOptions(program);
   addServers(program);

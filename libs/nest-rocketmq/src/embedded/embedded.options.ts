@@ -61,10 +61,11 @@ export function embeddedSettings(options: EmbeddedRocketMQOptions): {
   readonly namesrv: Partial<NamesrvConfig>;
   readonly broker: Partial<BrokerConfig>;
 } {
-  reviewKeys(options);
   const folder = dataFolder(options);
-  return {
+  const settings = {
     namesrv: { listenPort: options.namesrvPort ?? 9876, kvConfigPath: join(folder, 'namesrv', 'kvConfig.json'), ...options.namesrv },
     broker: { listenPort: options.brokerPort ?? 10_911, storePathRootDir: join(folder, 'store'), ...options.broker },
   };
+  reviewKeys({ ...options, ...settings });
+  return settings;
 }

@@ -28,6 +28,7 @@ export type GrpcSettings = SettingsOf<typeof grpcSettings>;
 /** Adds the address of the gateway in this process to the log line about a gRPC client at a remoting port. */
 export function withGrpcEndpoint(logger: Logger, endpoint: () => string | undefined): Logger {
   return {
+    lostLines: logger.lostLines,
     log: (level, message, fields) =>
       logger.log(level, message, fields?.reason === GRPC_AT_REMOTING_PORT ? { ...fields, grpcEndpoint: endpoint() ?? 'closed' } : fields),
   };

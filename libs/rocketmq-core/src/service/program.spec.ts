@@ -67,7 +67,7 @@ describe('runProgram', () => {
     const { code, logged } = await run({ file: 'a.conf' }, { readFile: () => 'rocketmqHome=/x\nlistenPort=1\nbrokerRack=2\nlistenPrt=1' });
     expect(code).toBe(0);
     expect(logged.filter(([message]) => message.includes('settings'))).toEqual([
-      ['unknown settings are ignored', { keys: 'brokerRack, listenPrt (listenPort?)' }],
+      ['unknown settings are ignored', { keys: 'brokerRack, listenPrt (listenPort? listenPort=1 is in effect)' }],
     ]);
   });
 

@@ -1,6 +1,6 @@
 import { bool, int, text, within } from '../base/index.js';
 import { apacheSettings } from './apache-settings.js';
-import { reviewSettings } from './settings-review.js';
+import { reviewConfig, reviewSettings } from './settings-review.js';
 import { collectSettings } from './settings-source.js';
 
 const table = { listenPort: int(10_911, 'Port.'), brokerName: text('broker-a', 'Name.') };
@@ -30,7 +30,7 @@ describe('reviewSettings', () => {
     const { warnings } = reviewOf('', { ...others, ROCKETMQ_BROKER_NAME: '"b"', ROCKETMQ_LISTENPORT: '1', ROCKETMQ_ACL_ENABLED: 'true' });
     expect(warnings.map(({ message }) => message)).toEqual([
       'brokerName="b" (ROCKETMQ_BROKER_NAME): the quotes are treated as part of the value. Remove them',
-      'the unknown variable ROCKETMQ_LISTENPORT is ignored (did you mean ROCKETMQ_LISTEN_PORT?)',
+      'the unknown variable ROCKETMQ_LISTENPORT is ignored (did you mean ROCKETMQ_LISTEN_PORT? listenPort=10911 is in effect)',
       'the unknown variable ROCKETMQ_ACL_ENABLED is ignored (did you mean ROCKETMQ_ACL_ENABLE?)',
     ]);
   });
@@ -60,11 +60,24 @@ describe('reviewSettings', () => {
     expect(reviewOf(line)).toEqual({ refusals: [], warnings: [] });
   });
 
+  it('names the value that another line has set for a misspelled key, unless it is a secret', () => {
+    const table = { cluster: text('a', 'Name.'), password: text('', 'Password.', { secret: true }) };
+    const file = 'cluster=b\nclustr=c\npassword=first\npasword=second';
+    const keys = ['clustr (cluster? cluster=b is in effect)', 'pasword (password?)'];
+    expect(reviewSettings(table, collectSettings(table, { file, env: {}, flags: new Map() })).warnings).toMatchObject([{ keys }]);
+    expect(reviewConfig(table, { cluster: 'b', clustr: 'c', password: 'first', pasword: 'second' }).warnings).toMatchObject([{ keys }]);
+  });
+
   it('names the nearest key for an unknown word, in one warning', () => {
     expect(reviewOf('brokerNmae=b\nlisten-port=1\nmetricsLabels=true\nsomethingElse=1').warnings).toEqual([
       {
         message: 'unknown settings are ignored',
-        keys: ['brokerNmae (brokerName?)', 'listen-port (listenPort?)', 'metricsLabels (metricsLabel?)', 'somethingElse'],
+        keys: [
+          'brokerNmae (brokerName? brokerName=broker-a is in effect)',
+          'listen-port (listenPort? listenPort=10911 is in effect)',
+          'metricsLabels (metricsLabel?)',
+          'somethingElse',
+        ],
       },
     ]);
   });

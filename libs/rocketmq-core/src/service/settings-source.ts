@@ -74,12 +74,21 @@ export function collectSettings<T extends SettingTable>(table: T, sources: Setti
   if ('namesrvAddr' in table && isUnset({ key: 'namesrvAddr' })) setFromEnvironment('namesrvAddr', 'NAMESRV_ADDR');
   const keys = [...Object.keys(table), ...apacheSettings.keys()];
   for (const key of keys) setFromEnvironment(key, environmentName(key, prefix));
-  doubts.push(...misspelledVariables(Object.keys(env), keys, prefix));
   for (const [key, value] of flags) set(key, value, '');
   const fromJava = ofJava.filter(({ key, value }) => given.get(key)?.value.trim() === value);
   doubts.push(...ofJava.filter((one) => !fromJava.includes(one)).map((one) => overridden(one, given)));
   const source = new Map([...given].map(([key, { value }]) => [key, value]));
-  return { ...parseSettings(table, source, (key) => given.get(key)?.place ?? ''), given, doubts, fromJava };
+  const parsed = parseSettings(table, source, (key) => given.get(key)?.place ?? '');
+  doubts.push(...misspelledVariables(Object.keys(env), keys, prefix, (key) => inEffect(key, table, parsed.values)));
+  return { ...parsed, given, doubts, fromJava };
+}
+
+/** For the warning about a misspelling of `key`: ` flushDiskType=ASYNC_FLUSH is in effect`. Empty for a secret, and for a key without a row. */
+export function inEffect(key: string, table: SettingTable, values: object): string {
+  const row = Object.hasOwn(table, key) ? table[key] : undefined;
+  if (row === undefined || row.secret === true) return '';
+  const value = row.print(Reflect.get(values, key));
+  return value === '' ? ` ${key} is empty` : ` ${key}=${value} is in effect`;
 }
 
 /** For a service named `rocketmq-console`, Kubernetes sets `ROCKETMQ_CONSOLE_PORT=tcp://10.0.0.1:8082` in every pod of the namespace. */
@@ -89,12 +98,19 @@ const overridden = ({ key, source }: JavaSetting, given: ReadonlyMap<string, Giv
   `${source} is ignored, because ${key} is also set${given.get(key)?.place ?? ''}`;
 
 /** Only names that almost match: applications, the other server and Kubernetes (for each service) set ROCKETMQ_ variables, too. */
-function misspelledVariables(names: readonly string[], keys: readonly string[], prefix: string): string[] {
+function misspelledVariables(
+  names: readonly string[],
+  keys: readonly string[],
+  prefix: string,
+  valueOf: (key: string) => string,
+): string[] {
   const known = new Set(keys.map((key) => environmentName(key, prefix)));
   return names.flatMap((name) => {
     const rest = known.has(name) || !name.toUpperCase().startsWith(prefix) ? undefined : name.slice(prefix.length);
     const meant = rest === undefined ? undefined : nearestName(rest, keys, 2);
-    return meant === undefined ? [] : [`the unknown variable ${name} is ignored (did you mean ${environmentName(meant, prefix)}?)`];
+    return meant === undefined
+      ? []
+      : [`the unknown variable ${name} is ignored (did you mean ${environmentName(meant, prefix)}?${valueOf(meant)})`];
   });
 }
 

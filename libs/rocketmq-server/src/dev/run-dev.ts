@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { messageOf, runService, SystemClock } from 'rocketmq-core/internal';
+import { messageOf, programLogger, runService, SystemClock } from 'rocketmq-core/internal';
 import { type Logger, OperationFailed, type ProcessDoor, type Service } from 'rocketmq-core/service';
 import { type DevAddresses, DevCluster, type DevOptions } from './dev-cluster.js';
 
@@ -16,7 +16,7 @@ type Terminal = Pick<ProcessDoor, 'stdout' | 'stderr' | 'signals'>;
 export async function runDev(options: DevOptions, { stdout, stderr, signals }: Terminal): Promise<void> {
   const isTemporary = options.dataDir === undefined;
   const dataDir = resolve(options.dataDir ?? temporaryFolder());
-  const logger = lineLogger(stderr, options.verbose === true);
+  const logger = programLogger(stderr, (output) => lineLogger(output, options.verbose === true));
   const cluster = new DevCluster({ ...options, dataDir }, logger);
   let onFailure: (reason: string) => void;
   const service: Service = {
@@ -45,7 +45,7 @@ function temporaryFolder(): string {
 }
 
 /** One line for each event. Unless it is verbose, only warnings and errors. */
-function lineLogger(stream: NodeJS.WritableStream, isVerbose: boolean): Logger {
+function lineLogger(stream: { write(line: string): void }, isVerbose: boolean): Logger {
   return {
     log(level, message, fields) {
       if (level === 'debug' || (level === 'info' && !isVerbose)) return;

@@ -3,7 +3,6 @@ import type { Metric } from 'rocketmq-core/broker';
 import { messageOf } from 'rocketmq-core/internal';
 import { isAllowed, LOGIN_CHALLENGE } from './login.js';
 import type { ManagementOptions } from './management-port.js';
-import { metricsText } from './metrics-text.js';
 
 /** The body of a health answer. The name server says `ok` and `ready` where the broker says `up`. */
 export interface Health {
@@ -22,6 +21,9 @@ export interface MonitoredServer {
   metrics(): Promise<readonly Metric[] | undefined>;
 }
 
+/** @returns the text of the metrics, or undefined while the store is not open yet */
+type Scrape = () => Promise<Buffer | undefined>;
+
 interface Answer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
@@ -38,23 +40,28 @@ export function controllerHealth(controller: ControllerState) {
   return { status: 'ready', role: controller.role } as const;
 }
 
-const routes = new Map<string, (server: MonitoredServer) => Answer | Promise<Answer>>([
+const routes = new Map<string, (server: MonitoredServer, scrape: Scrape) => Answer | Promise<Answer>>([
   ['/healthz', (server) => healthAnswer(server.health())],
   ['/readyz', (server) => healthAnswer(server.readiness())],
   // Apart from `/readyz`: routes are served without a majority of the controllers, and the first of them must be ready before the second starts.
   ['/readyz/controller', (server) => healthAnswer(controllerHealth(server.controllerStatus()))],
-  ['/metrics', metricsAnswer],
+  ['/metrics', async (_, scrape) => metricsAnswer(await scrape())],
 ]);
 
 /** Never rejects. It uses no web framework, because Node's `Request` and `Response` alone add 10 MiB to each server. */
-export async function answerTo(request: IncomingMessage, server: MonitoredServer, { mayRead, logger }: ManagementOptions): Promise<Answer> {
+export async function answerTo(
+  request: IncomingMessage,
+  server: MonitoredServer,
+  scrape: Scrape,
+  { mayRead, logger }: ManagementOptions,
+): Promise<Answer> {
   const { method, url = '' } = request;
   const path = pathOf(url);
   if (path === undefined) return refusal(400, 'the request target is not a valid URL');
   try {
     if (mayRead !== undefined && !isAllowed(path, request, mayRead)) return { status: 401, headers: LOGIN_CHALLENGE, body: '' };
     const route = method === 'GET' || method === 'HEAD' ? routes.get(path) : undefined;
-    return route === undefined ? refusal(404, `Cannot ${method} ${url}`) : await route(server);
+    return route === undefined ? refusal(404, `Cannot ${method} ${url}`) : await route(server, scrape);
   } catch (error) {
     logger.log('error', 'a request to the management address failed', { path, error: messageOf(error) });
     return refusal(500, 'Internal server error');
@@ -69,11 +76,8 @@ function pathOf(target: string): string | undefined {
     .replace(/(?<=.)\/$/, '');
 }
 
-async function metricsAnswer(server: MonitoredServer): Promise<Answer> {
-  const metrics = await server.metrics();
-  if (metrics === undefined) return refusal(503, 'the store is not open yet');
-  return { status: 200, headers: METRICS_TYPE, body: await metricsText(metrics) };
-}
+const metricsAnswer = (body: Buffer | undefined): Answer =>
+  body === undefined ? refusal(503, 'the store is not open yet') : { status: 200, headers: METRICS_TYPE, body };
 
 const json = (status: number, value: object): Answer => ({ status, headers: JSON_TYPE, body: JSON.stringify(value) });
 const healthAnswer = (health: Health): Answer => json(['up', 'ok', 'ready'].includes(health.status) ? 200 : 503, health);

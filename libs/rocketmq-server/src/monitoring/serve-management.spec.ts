@@ -37,6 +37,41 @@ describe('the management address', () => {
     expect(await ask('metrics')).toEqual([200, '# HELP sent Sent\n# TYPE sent counter\nsent{topic="a\\"b"} 3\n']);
   });
 
+  it('prints the count of lost log lines', async () => {
+    await serve({}, { logger: { log: () => undefined, lostLines: { count: 7, add: () => undefined } } });
+    expect(await ask('metrics')).toEqual([200, expect.stringContaining('\nrocketmq_log_lost_lines_total 7\n')]);
+  });
+
+  it('collects the metrics once for scrapes that overlap', async () => {
+    let collections = 0;
+    await serve({ metrics: () => ((collections += 1), healthy.metrics()) });
+    const socket = dial();
+    socket.write(`${'GET /metrics HTTP/1.1\r\nHost: mq\r\n\r\n'.repeat(9)}GET /metrics HTTP/1.0\r\n\r\n`);
+    expect((await text(socket)).match(/^sent\{/gm)).toHaveLength(10);
+    expect(collections).toBe(1);
+  });
+
+  it('keeps four texts for readers that have stalled, and cuts off the oldest for a new scrape', async () => {
+    const size = 16 * 1024 * 1024;
+    await serve({ metrics: () => Promise.resolve([{ name: 'large', help: 'x'.repeat(size), type: 'gauge', samples: [] }]) });
+    const readers = [];
+    for (let count = 0; count < 5; count++) {
+      const socket = dial();
+      socket.write('GET /metrics HTTP/1.0\r\n\r\n');
+      await once(socket, 'readable');
+      readers.push(socket);
+    }
+    const isWhole = await Promise.all(
+      readers.map((socket) =>
+        text(socket).then(
+          ({ length }) => length > size,
+          () => false,
+        ),
+      ),
+    );
+    expect(isWhole).toEqual([false, true, true, true, true]);
+  });
+
   it('answers 503 for what does not work yet', async () => {
     await serve({ readiness: () => ({ status: 'starting' }), metrics: () => Promise.resolve(undefined) });
     expect(await ask('healthz')).toEqual([200, '{"status":"up"}']);

@@ -4,6 +4,7 @@ import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, isIPv6, type Socket } from 'node:net';
 import { httpsOptionsOf, type Management, type ManagementOptions, openPort } from './management-port.js';
 import { answerTo, type MonitoredServer } from './routes.js';
+import { Scrapes } from './scrapes.js';
 
 const LOOPBACK_OF_WILDCARD: ReadonlyMap<string, string> = new Map([
   ['0.0.0.0', '127.0.0.1'],
@@ -19,8 +20,9 @@ export async function serveManagement(monitored: MonitoredServer, options: Manag
   const httpsOptions = httpsOptionsOf(options);
   const secure = httpsOptions && createHttpsServer(httpsOptions);
   const server = secure ?? createServer();
+  const scrapes = new Scrapes(() => monitored.metrics(), logger);
   server.on('request', (request, response) => {
-    void answerTo(request, monitored, options).then(({ status, headers, body }) =>
+    void answerTo(request, monitored, () => scrapes.textFor(response), options).then(({ status, headers, body }) =>
       response.writeHead(status, { ...headers, 'Content-Length': Buffer.byteLength(body) }).end(body),
     );
   });

@@ -1,5 +1,6 @@
 import { Command, CommanderError } from 'commander';
 import { readFileSync } from 'node:fs';
+import { withoutFlagValue } from 'rocketmq-core/internal';
 import type { CommandLine, ProcessDoor, SettingTable } from 'rocketmq-core/service';
 
 interface PackageInfo {
@@ -43,7 +44,11 @@ export function readCommandLine(
     .option('-p, --printConfigItem', 'Print the settings in effect and exit.')
     .allowExcessArguments()
     .exitOverride()
-    .configureOutput({ writeOut: (text) => stdout.write(text), writeErr: (text) => stderr.write(text) });
+    .configureOutput({
+      writeOut: (text) => stdout.write(text),
+      writeErr: (text) => stderr.write(text),
+      outputError: (text, write) => write(withoutFlagValue(text)),
+    });
   for (const [key, setting] of Object.entries(table)) {
     const fallback = setting.print(setting.fallback);
     command.option(

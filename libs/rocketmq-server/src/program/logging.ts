@@ -1,4 +1,5 @@
 import { pino } from 'pino';
+import { programLogger } from 'rocketmq-core/internal';
 import type { Logger, ProcessDoor } from 'rocketmq-core/service';
 
 export interface LogSettings {
@@ -6,7 +7,7 @@ export interface LogSettings {
   readonly logFormat: string;
 }
 
-/** Writes each line at once, so that none is lost when the process ends. */
+/** Writes each line at once, so that none is lost when the process ends. Lines that the output cannot take are counted. */
 export async function openLogger({ logLevel, logFormat }: LogSettings, { stdout }: Pick<ProcessDoor, 'stdout'>): Promise<Logger> {
   const options = {
     level: logLevel,
@@ -14,12 +15,14 @@ export async function openLogger({ logLevel, logFormat }: LogSettings, { stdout 
     timestamp: pino.stdTimeFunctions.isoTime,
     formatters: { level: (label: string) => ({ level: label }) },
   };
-  const lines = pino(options, logFormat === 'pretty' ? await prettyLines(stdout) : stdout);
-  return { log: (level, message, fields = {}) => lines[level](fields, message) };
+  const format = logFormat === 'pretty' ? await prettyFormat(stdout) : (line: string) => line;
+  return programLogger(stdout, (output) => {
+    const lines = pino(options, { write: (line) => output.write(format(line)) });
+    return { log: (level, message, fields = {}) => lines[level](fields, message) };
+  });
 }
 
-async function prettyLines(stdout: NodeJS.WritableStream): Promise<{ write(line: string): void }> {
+async function prettyFormat(stdout: NodeJS.WritableStream): Promise<(line: string) => string> {
   const { prettyFactory } = await import('pino-pretty');
-  const format = prettyFactory({ colorize: 'isTTY' in stdout && stdout.isTTY === true, translateTime: 'SYS:yyyy-mm-dd HH:MM:ss.l' });
-  return { write: (line) => void stdout.write(format(line)) };
+  return prettyFactory({ colorize: 'isTTY' in stdout && stdout.isTTY === true, translateTime: 'SYS:yyyy-mm-dd HH:MM:ss.l' });
 }

@@ -1,11 +1,6 @@
-/** Characters that a terminal obeys instead of showing: C0 and C1 controls, line separators and changes of the writing direction. */
-const controls = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;
+import { oneLine as printable } from 'rocketmq-core/internal';
 
-const shortEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
-const escape = (character: string): string => shortEscapes[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-
-/** The text on one line, with JSON escapes in place of control characters. */
-export const printable = (text: string): string => text.replaceAll(controls, escape);
+export { printable };
 
 /** As `printable`, but keeps the line ends. */
 export const printableLines = (text: string): string => text.split('\n').map(printable).join('\n');

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type Context, Hono } from 'hono';
 import { secureHeaders } from 'hono/secure-headers';
+import { LOST_LINES_METRIC } from 'rocketmq-core/internal';
 import { type ErrorBody, errorStatus } from '../../api/index.js';
 import type { Access } from '../access/access.js';
 import { failureOf } from '../api-error.js';
@@ -31,6 +32,11 @@ const contentSecurityPolicy = {
   frameAncestors: ["'none'"],
 };
 
+function lostLinesText(count: number): string {
+  const { name, help } = LOST_LINES_METRIC;
+  return `# HELP ${name} ${help}\n# TYPE ${name} counter\n${name} ${count}\n`;
+}
+
 /** The page and the API, behind the checks that every request passes. */
 export function consoleApp(access: Access, settings: ConsoleSettings): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>({
@@ -46,6 +52,9 @@ export function consoleApp(access: Access, settings: ConsoleSettings): Hono<Cons
     return next();
   });
   app.route('/api', apiApp(access, settings));
+  const { lostLines } = settings.logger;
+  // The console's own program has no management port. An application that mounts the console looks after its own log.
+  if (lostLines !== undefined) app.get('/metrics', (context) => context.text(lostLinesText(lostLines.count)));
   app.get('*', async (context) => {
     const { pathname, search } = new URL(context.req.url);
     if (lacksSlash(context)) {
