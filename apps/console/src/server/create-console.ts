@@ -25,7 +25,9 @@ export function createConsole(options: HandlerOptions): ConsoleHandler {
     handle(incoming, outgoing, mount) {
       sampling.start();
       // By default the adapter replaces Request and Response for the whole process.
-      const listener = getRequestListener((request) => app.fetch(request, { ...mount, incoming }), { overrideGlobalObjects: false });
+      const listener = getRequestListener((request) => app.fetch(request, { ...mount, incoming, outgoing }), {
+        overrideGlobalObjects: false,
+      });
       return listener(incoming, outgoing);
     },
     start: () => sampling.start(),

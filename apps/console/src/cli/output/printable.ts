@@ -2,8 +2,12 @@ import { oneLine as printable } from 'rocketmq-core/internal';
 
 export { printable };
 
-/** As `printable`, but keeps the line ends. */
-export const printableLines = (text: string): string => text.split('\n').map(printable).join('\n');
+/** As `printable`, but keeps the line ends. Unlike `join`, concatenation does not copy a large body. */
+export const printableLines = (text: string): string =>
+  text
+    .split('\n')
+    .map(printable)
+    .reduce((lines, line) => `${lines}\n${line}`);
 
 /** JSON.stringify escapes only the C0 controls. The further escapes do not change the parsed value. */
 export function printableJson(value: unknown, indent?: number): string {

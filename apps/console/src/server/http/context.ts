@@ -1,4 +1,4 @@
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Context } from 'hono';
 
 /** What a framework that mounts the console knows about a request. */
@@ -10,7 +10,7 @@ export interface Mount {
 }
 
 export interface ConsoleEnv {
-  readonly Bindings: Mount & { readonly incoming: IncomingMessage };
+  readonly Bindings: Mount & { readonly incoming: IncomingMessage; readonly outgoing: ServerResponse };
 }
 
 export type RequestContext = Context<ConsoleEnv>;

@@ -5,10 +5,13 @@ import type { ConsoleSettings } from '../options.js';
 /** The routes that need a viewer. */
 export type ClusterRoute = Exclude<Route, `${string} session`>;
 
+/** A file is returned as bytes, which are outside the heap. */
+type Result<R extends Route> = R extends `${string}.csv` ? Buffer : Output<R>;
+
 export type Handlers = {
   readonly [R in ClusterRoute]: (
     input: ParsedInput<R>,
     view: ClusterView,
     outboxes: ConsoleSettings['outboxes'],
-  ) => Output<R> | Promise<Output<R>>;
+  ) => Result<R> | Promise<Result<R>>;
 };
