@@ -118,6 +118,15 @@ export class Child {
       case 'failure':
         return this.onFailure(`${this.name}: ${report.reason}`);
       case 'metric':
+      case 'result':
+      case 'error':
+        return this.receiveAnswer(report);
+    }
+  }
+
+  private receiveAnswer(report: Extract<Report, { readonly id: number }>): void {
+    switch (report.kind) {
+      case 'metric':
         return this.calls.get(report.id)?.onMetric?.(report.metric);
       case 'result':
         return this.take(report.id)?.resolve(report.value);

@@ -69,14 +69,15 @@ function expanded(args: readonly string[], program: Command, isHelp: boolean): s
     command?.options.some((option) => option.name() === name && rest.some((word) => word === option.short || word === option.long));
   const operands = short.operands?.filter((name) => !isGiven(name)) ?? [];
   const asOperand = (word: string) => (operands.length > 0 ? `--${operands.shift()}=${word}` : word);
+  const asFlag = (word: string) => {
+    if (command !== undefined && !isHelp && operands.length > 0) refuseUnknownFlag(command, word);
+    return word;
+  };
   const words = [short.command, ...(short.flags ?? [])];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     if (word === '--') words.push(...rest.splice(0).map(asOperand));
     else if (takesValue(command, word)) words.push(word, ...rest.splice(0, 1));
-    else if (/^-./.test(word)) {
-      if (command !== undefined && !isHelp && operands.length > 0) refuseUnknownFlag(command, word);
-      words.push(word);
-    } else words.push(asOperand(word));
+    else words.push(/^-./.test(word) ? asFlag(word) : asOperand(word));
   }
   return words;
 }

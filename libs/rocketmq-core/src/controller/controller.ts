@@ -1,4 +1,4 @@
-import type { ServerAccess } from '../auth/index.js';
+import { ChangeLog, type ServerAccess } from '../auth/index.js';
 import { assert, defaultsOf, OperationFailed, RequestRejected } from '../base/index.js';
 import { ResponseCode } from '../protocol/index.js';
 import {
@@ -128,13 +128,14 @@ export class Controller {
 
   private buildServer(parts: ControllerParts, elections: Loop): RemotingServer {
     const { clock, logger, network, access, tls, onRefusal } = this.options;
+    const changes = new ChangeLog(clock, logger);
     return new RemotingServer({
       host: this.config.bindAddress,
       port: this.self.port,
       clock,
       logger,
       network,
-      routes: [...groupRequests, ...setRequests].map((row) => row(parts)),
+      routes: [...groupRequests, ...setRequests].map((row) => changes.watch(row(parts))),
       lanes: new Lanes(controllerLanes(this.config)),
       hooks: access?.check === undefined ? [] : [access.check, { before: ({ user }) => assertSuperUser(access, user) }],
       newcomers: access?.newcomers,

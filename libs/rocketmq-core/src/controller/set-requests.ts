@@ -136,7 +136,8 @@ export const setRequests = [
     return { code: SUCCESS, body: encodeBrokerReplicasInfo({ replicasInfoTable }) };
   }),
 
-  serve(CleanBrokerData, 'default', async ({ header, peer }, { coordinator, logger }) => {
+  serve(CleanBrokerData, 'default', async (request, { coordinator }) => {
+    const { header } = request;
     const [brokerName, listed] = [need(header, 'brokerName'), header.brokerControllerIdsToClean?.trim() ?? ''];
     if (!/^(\d{1,15}(;|$))*$/.test(listed))
       throw new RequestRejected(NOT_CLEANED, 'brokerControllerIdsToClean is invalid: expected a list such as 1;2');
@@ -145,7 +146,7 @@ export const setRequests = [
       const ids = listed.match(/\d+/g)?.map(Number) ?? [...set.replicas.keys()];
       return removeReplicas(set, ids, (id) => header.isCleanLivingBroker === true || liveness.isDead(id));
     });
-    logger.log('info', 'replicas were removed by an administrative request', { brokerName, ids: listed || 'all', peer: peer.address });
+    request.subject = { ids: listed || 'all' };
     return { code: SUCCESS };
   }),
 ];

@@ -29,6 +29,12 @@ export const UNBLOCK_FIELD = 'unblockMessageId';
 /** A field of PULL_MESSAGE and UPDATE_CONSUMER_OFFSET which says that the sender acts in the name of the group, but is not one of its consumers. */
 export const FROM_ADMIN = 'fromAdmin';
 
+/** A field of one request of an export, with the kinds of metadata that it includes. The broker logs the export. */
+export const EXPORT_FIELD = 'export';
+
+/** A field of AUTH_GET_USER and AUTH_LIST_USER with which a super user declines the passwords. */
+export const OMIT_PASSWORDS = 'omitPasswords';
+
 /** The remark of a commit that succeeds without effect, so that only a reset can change the offset. The words are those of Apache's broker. */
 export const RESET_NEEDED_REMARK = 'Offset has been previously reset';
 

@@ -51,6 +51,7 @@ class OpenRequest implements Request<Command>, ReplyListener<Command> {
   readonly peer: Connection;
   readonly target: Target;
   user: string | undefined = undefined;
+  subject: Request<Command>['subject'] = undefined;
   private readonly size: number;
   private counted = true;
 

@@ -13,6 +13,8 @@ export interface Request<C extends Command> {
   readonly frame: Frame;
   /** The user who signed the request. Set by the hook of a server with access control. */
   user?: string | undefined;
+  /** Set by a handler for the log of changes: what the request concerns apart from its header, or that it changes nothing. Never a secret. */
+  subject?: Readonly<Record<string, unknown>> | 'unchanged' | undefined;
   /**
    * For long polling: the request no longer counts in its lane and in the limits of its connection, so its reply may take long.
    * A graceful close does not wait for held requests. Idempotent.

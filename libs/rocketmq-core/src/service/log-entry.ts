@@ -21,7 +21,10 @@ export function boundedEntry(message: string, fields: Fields | undefined): [mess
   function* entriesOf(entries: Iterable<[string | number, unknown]>, depth: number): Iterable<[string, unknown]> {
     for (const [key, value] of entries) {
       const name = oneLine(clipped(String(key)));
-      if (left <= 0 || depth > DEPTH_MAX) return yield [name, CUT];
+      if (left <= 0 || depth > DEPTH_MAX) {
+        yield [name, CUT];
+        return;
+      }
       left -= name.length + VALUE_LENGTH;
       yield [name, bounded(value, depth + 1)];
     }

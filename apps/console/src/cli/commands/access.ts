@@ -58,7 +58,7 @@ async function changeUser(
 ) {
   const lists: (readonly UserInfo[])[] = [];
   const rows = await changeAccess(session, target, {}, async (broker) => {
-    const users = await session.admin.users.list(broker.address).catch(unlessDenied);
+    const users = await session.admin.users.list(broker.address, { omitPasswords: true }).catch(unlessDenied);
     await change(broker).catch(async (error: unknown) => {
       const followsMaster = target.brokerAddr === undefined && isNoPermission(error);
       if (!followsMaster || !(await hasCopiedOwnChange(session, username, broker.address))) throw error;
@@ -92,7 +92,8 @@ const listUser = defineCommand({
   name: 'listUser',
   summary: 'List the users',
   options: { ...targetOptions, filter: optional('f', text, 'list only users whose name contains this text') },
-  run: ({ filter, ...target }, session) => userRows(session, target, (address) => session.admin.users.list(address, { filter })),
+  run: ({ filter, ...target }, session) =>
+    userRows(session, target, (address) => session.admin.users.list(address, { filter, omitPasswords: true })),
 });
 
 const getUser = defineCommand({
@@ -100,7 +101,9 @@ const getUser = defineCommand({
   summary: 'Show a user',
   options: userOptions,
   async run({ username, ...target }, session) {
-    const rows = await userRows(session, target, async (address) => [await session.admin.users.get(username, address)]);
+    const rows = await userRows(session, target, async (address) => [
+      await session.admin.users.get(username, address, { omitPasswords: true }),
+    ]);
     if (rows.length === 0) throw new NotFound(`user ${username} does not exist`);
     return rows;
   },

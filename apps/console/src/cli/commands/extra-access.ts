@@ -3,7 +3,7 @@ import type { Session } from '../definition/session.js';
 
 /** Describes each user and policy of a broker, with the command that deletes it. */
 async function accessAt({ admin }: Session, address: string) {
-  const users = (await admin.users.list(address)).map(({ username }) => ({
+  const users = (await admin.users.list(address, { omitPasswords: true })).map(({ username }) => ({
     what: `the user ${username}`,
     command: `deleteUser -u ${username}`,
   }));

@@ -45,7 +45,7 @@ export async function readOwnPolicies(
   address: string,
   limits: AdminCallLimits,
 ): Promise<(question: PermissionQuestion) => boolean | undefined> {
-  const userType = (await users.get(username, address, limits))?.userType;
+  const userType = (await users.get(username, address, { ...limits, omitPasswords: true }))?.userType;
   if (userType !== 'Normal') return () => (userType === 'Super' ? true : undefined);
   const [settings, acl = {}] = await Promise.all([cluster.settings(address, limits), acls.get(username, address, limits)]);
   if (settings.get('authorizationEnabled') !== 'true') return () => true;

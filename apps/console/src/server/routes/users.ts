@@ -17,7 +17,10 @@ function policiesOf(acl: AclInfo | undefined): Policy[] {
 
 /** Copies fields by name, because a broker also sends the passwords. */
 async function usersAt(admin: AdminClient, address: string, hasPolicies: boolean): Promise<UserRow[]> {
-  const [users, acls] = await Promise.all([admin.users.list(address), hasPolicies ? admin.acls.list(address) : []]);
+  const [users, acls] = await Promise.all([
+    admin.users.list(address, { omitPasswords: true }),
+    hasPolicies ? admin.acls.list(address) : [],
+  ]);
   return users.map(({ username = '', userType, userStatus }) => ({
     username,
     userType: userType === 'Super' ? 'Super' : 'Normal',

@@ -8,7 +8,7 @@ import type { RoleParts } from '../roles/role-parts.js';
 import type { Role } from '../roles/role.js';
 import { takeSnapshot, type Snapshot, type SnapshotParts } from './snapshot.js';
 
-interface RunningBackupsParts extends SnapshotParts, Pick<RoleParts, 'client' | 'logger'> {
+interface RunningBackupsParts extends SnapshotParts, Pick<RoleParts, 'client'> {
   readonly role: Role;
 }
 
@@ -31,7 +31,7 @@ export class RunningBackups {
 
   /** @param secret see `takeSnapshot` @throws RequestRejected, OperationFailed */
   async begin(secret: string | undefined, allowStale: boolean): Promise<BackupManifest> {
-    const { transactions, logger } = this.parts;
+    const { transactions } = this.parts;
     const problem = allowStale ? undefined : await this.catchUp().catch(messageOf);
     if (problem !== undefined)
       throw unavailable(
@@ -48,7 +48,6 @@ export class RunningBackups {
       throw error;
     }
     this.keep(snapshot);
-    logger.log('info', 'backup started', { logStart: snapshot.log.start, logEnd: snapshot.log.end });
     return snapshot.manifest;
   }
 

@@ -46,14 +46,15 @@ export const assignmentRequests = {
     }),
   ),
 
-  SetMessageRequestMode: serve(SetMessageRequestMode, 'admin', modeChange, async ({ body }, { topics, groups, modes, modesSaved }) => {
-    const row = decodeRequestBody(decodeSetMessageRequestModeRequestBody, body);
+  SetMessageRequestMode: serve(SetMessageRequestMode, 'admin', modeChange, async (request, { topics, groups, modes, modesSaved }) => {
+    const row = decodeRequestBody(decodeSetMessageRequestModeRequestBody, request.body);
     const { topic, consumerGroup } = row;
     if (isRetryTopic(topic))
       return { code: ResponseCode.NO_PERMISSION, remark: `topic[${topic}] is a retry topic, which can be consumed only in pull mode` };
     if (topics.find(topic) === undefined) return { code: ResponseCode.TOPIC_NOT_EXIST, remark: `topic[${topic}] not exist` };
     if (groups.resolve(consumerGroup) === undefined)
       return { code: ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, remark: `group[${consumerGroup}] not exist` };
+    request.subject = modes.has(row) ? 'unchanged' : { ...row };
     modes.put(row);
     await modesSaved();
     return { code: ResponseCode.SUCCESS };

@@ -16,6 +16,7 @@ function backupsFor(request: Request<Command>, parts: Parts): Parts['backups'] {
 export const backupRequests = {
   BeginBackup: serve(BeginBackup, 'admin', anyBroker, async (request, parts: Parts) => {
     const manifest = await backupsFor(request, parts).begin(superUserOf(request, parts)?.password, request.header.allowStale === true);
+    request.subject = { logStart: manifest.logStart, logEnd: manifest.logEnd };
     return { code: ResponseCode.SUCCESS, body: BackupManifest.encode(manifest) };
   }),
 

@@ -1,10 +1,11 @@
 import { RequestRejected } from '../../base/index.js';
-import { isRetryTopic, ResponseCode } from '../../protocol/index.js';
-import type { Peer, Reply } from '../../remoting/index.js';
+import { isRetryTopic, ResponseCode, type UpdateConsumerOffset } from '../../protocol/index.js';
+import type { Peer, Reply, Request } from '../../remoting/index.js';
 import type { QueuePosition } from '../offsets/offset-table.js';
 import type { RequestParts } from './serve.js';
 import { changeAndConfirm } from './served-by.js';
 
+type Commit = Request<typeof UpdateConsumerOffset>;
 type Parts = Pick<RequestParts, 'config' | 'consumers' | 'offsets' | 'offsetsSaved' | 'resets' | 'role' | 'store'>;
 
 /** A pull consumer may record its own progress through its admin client, and must not be sent back to that offset. */
@@ -24,12 +25,14 @@ export function needsReset(
  * Applies an administrator's commit that a consumer would otherwise overwrite. It needs only the permissions of a commit.
  * @throws RequestRejected for an offset beyond the end, which would send the consumer to the start of the queue
  */
-export function commitAsReset(position: QueuePosition, queueOffset: number, { store, resets, offsetsSaved, role }: Parts): Promise<Reply> {
+export function commitAsReset(request: Commit, position: QueuePosition, queueOffset: number, parts: Parts): Promise<Reply> {
+  const { store, offsets, resets, offsetsSaved, role } = parts;
   const { topic, queueId } = position;
   const end = store.maxQueueOffset(topic, queueId);
   if (queueOffset > end + 1)
     throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `offset ${queueOffset} is beyond the end of the queue, which is ${end}`);
   const apply = async (): Promise<Reply> => {
+    request.subject = { previousOffset: offsets.query(position) };
     // As in a reset, an offset that is one beyond the end means the end.
     resets.reset(position, Math.max(store.minQueueOffset(topic, queueId), Math.min(queueOffset, end)));
     await offsetsSaved();
@@ -43,8 +46,14 @@ export function commitAsReset(position: QueuePosition, queueOffset: number, { st
  * repeats messages, and tools record their progress with many such steps.
  * @throws RequestRejected when the offsets could not be saved
  */
-export async function commitForAdmin(position: QueuePosition, queueOffset: number, { offsets, offsetsSaved }: Parts): Promise<Reply> {
+export async function commitForAdmin(
+  request: Commit,
+  position: QueuePosition,
+  queueOffset: number,
+  { offsets, offsetsSaved }: Parts,
+): Promise<Reply> {
   const previous = offsets.query(position);
+  request.subject = previous === queueOffset ? 'unchanged' : { previousOffset: previous };
   offsets.commit(position, queueOffset);
   if (previous < 0 || queueOffset < previous) await offsetsSaved();
   return { code: ResponseCode.SUCCESS };

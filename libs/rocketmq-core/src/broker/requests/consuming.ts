@@ -48,7 +48,6 @@ type ConsumingParts = Pick<
   | 'firstMessageInMemory'
   | 'groups'
   | 'identity'
-  | 'logger'
   | 'offsets'
   | 'offsetsSaved'
   | 'offsetSnapshot'
@@ -100,7 +99,8 @@ export const consumingRequests = {
   ),
 
   /** As Java: ConsumerManageProcessor.updateConsumerOffset. */
-  UpdateConsumerOffset: serve(UpdateConsumerOffset, 'consumerManage', anyBroker, ({ header, peer, ext }, broker) => {
+  UpdateConsumerOffset: serve(UpdateConsumerOffset, 'consumerManage', anyBroker, (request, broker) => {
+    const { header, peer, ext } = request;
     const { groups, topics, offsets, positions, resets } = broker;
     const group = need(header, 'consumerGroup');
     const topic = need(header, 'topic');
@@ -118,11 +118,11 @@ export const consumingRequests = {
     const position = { group, topic, queueId };
     if (header.ifAbsent === true && offsets.query(position) >= 0) return { code: ResponseCode.SUCCESS };
     if (ext.has(FROM_ADMIN)) {
-      if (needsReset(peer, position, commitOffset, broker)) return commitAsReset(position, commitOffset, broker);
+      if (needsReset(peer, position, commitOffset, broker)) return commitAsReset(request, position, commitOffset, broker);
     } else if (!resets.admitCommit(peer, position, commitOffset)) return { code: ResponseCode.SUCCESS, remark: RESET_NEEDED_REMARK };
     if (!positions.acceptsCommit(peer, position, commitOffset, ext.has(FROM_ADMIN)))
       return { code: ResponseCode.SUCCESS, remark: 'The offset is outdated' };
-    if (ext.has(FROM_ADMIN)) return commitForAdmin(position, commitOffset, broker);
+    if (ext.has(FROM_ADMIN)) return commitForAdmin(request, position, commitOffset, broker);
     return commitForConsumer(position, commitOffset, broker);
   }),
 

@@ -40,15 +40,15 @@ export const operationRequests = {
    */
   UpdateBrokerConfig: partly(
     'Requires `updateBrokerConfigEnable`. Only settings that are marked as live can be changed, and changes last until the next restart',
-    serve(UpdateBrokerConfig, 'admin', anyBroker, ({ body, peer }, { live, config, logger }) => {
+    serve(UpdateBrokerConfig, 'admin', anyBroker, (request, { live, config }) => {
       if (!config.updateBrokerConfigEnable) {
         return { code: ResponseCode.NO_PERMISSION, remark: 'settings cannot be changed at run time: updateBrokerConfigEnable=false' };
       }
-      const wanted = new Map(readPropertiesText(body?.toString('utf8') ?? ''));
+      const wanted = new Map(readPropertiesText(request.body?.toString('utf8') ?? ''));
       const problem = live.change(wanted);
       if (problem !== undefined) return { code: ResponseCode.NO_PERMISSION, remark: problem };
       const settings = Object.fromEntries([...live.rows()].filter(([key]) => wanted.has(key)));
-      logger.log('info', 'settings were changed at run time', { peer: peer.address, settings });
+      request.subject = { settings };
       return { code: ResponseCode.SUCCESS };
     }),
   ),
@@ -92,4 +92,4 @@ export const operationRequests = {
     if (delays.timerCheckpoint() === undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'The timerMessageStore is null');
     return { code: ResponseCode.SUCCESS, body: await joinInSlices(clock, delays.timerCountText()) };
   }),
-} satisfies Requests<'clock' | 'config' | 'delays' | 'live' | 'logger' | 'runtimeInfo' | 'stats' | 'store'>;
+} satisfies Requests<'clock' | 'config' | 'delays' | 'live' | 'runtimeInfo' | 'stats' | 'store'>;

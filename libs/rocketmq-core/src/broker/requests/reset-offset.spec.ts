@@ -1,6 +1,6 @@
 import { decodeResetOffsetBody, ResponseCode, type InvokeBrokerToResetOffset, type TopicConfig } from '../../protocol/index.js';
 import type { Request } from '../../remoting/index.js';
-import { silentLogger, SystemClock } from '../../runtime/index.js';
+import { SystemClock } from '../../runtime/index.js';
 import { OffsetTable } from '../offsets/offset-table.js';
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 
@@ -24,7 +24,6 @@ function setUp(useServerSideResetOffset: boolean) {
     offsetsSaved: () => Promise.resolve(),
     config: { brokerName: 'b', useServerSideResetOffset },
     clock: new SystemClock(),
-    logger: silentLogger,
   });
   const header = { topic: 'T', group: 'G', timestamp: 1, isForce: false };
   const answer = Promise.resolve(handler({ header, frame: {}, peer: {} } as Request<typeof InvokeBrokerToResetOffset>));

@@ -10,7 +10,7 @@ import {
   type TopicConfig,
 } from '../../protocol/index.js';
 import type { Handler, Reply } from '../../remoting/index.js';
-import { mapInSlices, type Logger, type TurnClock } from '../../runtime/index.js';
+import { mapInSlices, type TurnClock } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { ResetFences } from '../pulling/reset-fences.js';
@@ -30,7 +30,6 @@ export interface ResetOffsetOptions {
   /** Read at every use: the setting may change while the broker runs. */
   readonly config: { readonly brokerName: string; readonly useServerSideResetOffset: boolean };
   readonly clock: TurnClock;
-  readonly logger: Logger;
 }
 
 interface ResetRequest {
@@ -51,21 +50,15 @@ type Offsets = readonly (readonly [MessageQueue, number])[];
  * it sends them to the consumers that are online now. As Java: AdminBrokerProcessor.resetOffset, resetOffsetInner, Broker2Client.resetOffset.
  */
 export function invokeBrokerToResetOffset(options: ResetOffsetOptions): Handler<typeof InvokeBrokerToResetOffset> {
-  return ({ header, peer }) => {
+  return (received) => {
+    const { header } = received;
     const topic = need(header, 'topic');
     const group = need(header, 'group');
     const topicConfig = options.topics.find(topic);
     if (topicConfig === undefined) return { code: ResponseCode.TOPIC_NOT_EXIST, remark: `Topic ${topic} does not exist` };
     const { timestamp = -1, offset, queueId = -1, isForce: force = false } = header;
     const request = { group, topic, topicConfig, timestamp, offset, queueId, force };
-    options.logger.log('info', 'consumer offsets were reset by an administrative request', {
-      peer: peer.address,
-      group,
-      topic,
-      queueId,
-      timestamp,
-      force,
-    });
+    received.subject = { queueId, timestamp, force };
     if (needsEveryMember(request, options)) return resetBroadcasting(request, options);
     if (options.config.useServerSideResetOffset) return resetHere(request, options);
     return resetInConsumers(request, options);

@@ -17,7 +17,12 @@ describe('the answer to AUTH_GET_USER', () => {
   ])('to a super user at %s (TLS: %s) has the password "%s"', async (address, isEncrypted, password) => {
     const users = new SavedUsers(new UserTable([boss]), { load: () => undefined, save: () => Promise.resolve() });
     const { handler } = userRequests.AuthGetUser({ users, config: brokerConfigOf({ authenticationEnabled: true }) });
-    const request = { header: { username: 'boss' }, user: 'boss', peer: { remote: { ip: parseIp(address), port: 1 }, isEncrypted } };
+    const request = {
+      header: { username: 'boss' },
+      user: 'boss',
+      ext: new Map(),
+      peer: { remote: { ip: parseIp(address), port: 1 }, isEncrypted },
+    };
     const { body } = await (handler(request as unknown as Request<typeof AuthGetUser>) as Promise<{ body: Buffer }>);
     expect(decodeUserInfo(body)).toMatchObject({ username: 'boss', password });
   });
@@ -29,7 +34,7 @@ describe('the sealed answer to AUTH_LIST_USER over a network', () => {
   function listFor(user: string) {
     const users = new SavedUsers(new UserTable([boss, clerk]), { load: () => undefined, save: () => Promise.resolve() });
     const parts = { users, config: brokerConfigOf({ authenticationEnabled: true }), random: new SystemRandom() };
-    const request = { header: { sealed: true }, user, peer: { remote: { ip: parseIp('10.0.0.1'), port: 1 } } };
+    const request = { header: { sealed: true }, user, ext: new Map(), peer: { remote: { ip: parseIp('10.0.0.1'), port: 1 } } };
     return (userRequests.AuthListUser(parts).handler(request as unknown as Request<typeof AuthListUser>) as { body: Buffer }).body;
   }
 

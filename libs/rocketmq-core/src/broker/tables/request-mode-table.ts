@@ -15,6 +15,11 @@ export class RequestModeTable {
     return this.rows.get(topic)?.get(group)?.mode;
   }
 
+  has({ topic, consumerGroup, mode, popShareQueueNum }: SetMessageRequestModeRequestBody): boolean {
+    const row = this.rows.get(topic)?.get(consumerGroup);
+    return row !== undefined && row.mode === mode && row.popShareQueueNum === popShareQueueNum;
+  }
+
   put(row: SetMessageRequestModeRequestBody): void {
     this.rows = new Map(this.rows).set(row.topic, new Map(this.rows.get(row.topic)).set(row.consumerGroup, row));
     this.onChange();

@@ -1,3 +1,4 @@
+import { UNSAVED_REMARK } from '../../auth/index.js';
 import { messageOf, isOperationFailed, RequestRejected } from '../../base/index.js';
 import { ResponseCode } from '../../protocol/index.js';
 import type { FileText, Logger } from '../../runtime/index.js';
@@ -103,6 +104,6 @@ export async function savedOrRefused(saver: Pick<TableSaver, 'saved' | 'name'>):
     await saver.saved();
   } catch (error) {
     if (!isOperationFailed(error)) throw error;
-    throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `failed to save ${saver.name}: the change will be lost when the broker stops`);
+    throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `failed to save ${saver.name}: ${UNSAVED_REMARK}`);
   }
 }

@@ -10,6 +10,7 @@ import {
   encodeHeartbeatData,
   encodeUserInfo,
   HeartBeat,
+  OMIT_PASSWORDS,
   type PermissionQuestion,
   printPermissionQuestions,
   type UserInfo,
@@ -29,6 +30,14 @@ export interface UserSettings {
   /** Default: `enable`. */
   readonly userStatus?: 'enable' | 'disable';
 }
+
+interface UserReading extends AdminCallLimits {
+  /** Asks the broker to leave the passwords empty. Otherwise it logs that a super user has read them. Default: false. */
+  readonly omitPasswords?: boolean;
+}
+
+const withOmission = ({ omitPasswords, ...limits }: UserReading) =>
+  omitPasswords === true ? { ...limits, ext: new Map([[OMIT_PASSWORDS, 'true']]) } : limits;
 
 /** Manages users. As Java: the user part of DefaultMQAdminExt. */
 export class UserAdmin {
@@ -62,8 +71,8 @@ export class UserAdmin {
    * A user of one broker. The password is empty unless a super user asks over TLS or loopback.
    * @returns undefined when there is no such user
    */
-  async get(username: string, address: string, limits: AdminCallLimits = {}): Promise<UserInfo | undefined> {
-    const { body } = await this.call.broker(address, AuthGetUser, { username }, limits);
+  async get(username: string, address: string, limits: UserReading = {}): Promise<UserInfo | undefined> {
+    const { body } = await this.call.broker(address, AuthGetUser, { username }, withOmission(limits));
     return body === undefined ? undefined : decodeUserInfo(body);
   }
 
@@ -99,8 +108,8 @@ export class UserAdmin {
   }
 
   /** The users of one broker. @param filter text that the names contain */
-  async list(address: string, { filter, ...limits }: AdminCallLimits & { readonly filter?: string } = {}): Promise<readonly UserInfo[]> {
-    const { body } = await this.call.broker(address, AuthListUser, filter === undefined ? {} : { filter }, limits);
+  async list(address: string, { filter, ...limits }: UserReading & { readonly filter?: string } = {}): Promise<readonly UserInfo[]> {
+    const { body } = await this.call.broker(address, AuthListUser, filter === undefined ? {} : { filter }, withOmission(limits));
     return body === undefined ? [] : decodeUserList(body);
   }
 

@@ -109,32 +109,28 @@ export const brokerRequests = {
    * As Java, it holds until the broker registers with another DataVersion, which a restart brings about. In a set with fail-over that would
    * be the next master, so there it holds until it is taken back.
    */
-  WipeWritePermOfBroker: serve(
-    WipeWritePermOfBroker,
-    'default',
-    async ({ header, peer }, { routes, live, kv, saveKv, records, logger }) => {
-      const brokerName = need(header, 'brokerName');
-      const wipeTopicCount = routes.wipeWritePerm(brokerName);
-      records.changed();
-      if (live.hasElections(brokerName)) {
-        kv.put(READ_ONLY_NAMESPACE, brokerName, 'true');
-        await saveKv(kv.content);
-      }
-      logger.log('info', 'write permission revoked', { brokerName, topics: wipeTopicCount, peer: peer.address });
-      return { code: ResponseCode.SUCCESS, header: { wipeTopicCount } };
-    },
-  ),
+  WipeWritePermOfBroker: serve(WipeWritePermOfBroker, 'default', async (request, { routes, live, kv, saveKv, records }) => {
+    const brokerName = need(request.header, 'brokerName');
+    const wipeTopicCount = routes.wipeWritePerm(brokerName);
+    records.changed();
+    if (live.hasElections(brokerName)) {
+      kv.put(READ_ONLY_NAMESPACE, brokerName, 'true');
+      await saveKv(kv.content);
+    }
+    request.subject = { topics: wipeTopicCount };
+    return { code: ResponseCode.SUCCESS, header: { wipeTopicCount } };
+  }),
 
   /** As Java: every topic of the broker becomes readable and writable, whatever it was before. */
-  AddWritePermOfBroker: serve(AddWritePermOfBroker, 'default', async ({ header, peer }, { routes, kv, saveKv, records, logger }) => {
-    const brokerName = need(header, 'brokerName');
+  AddWritePermOfBroker: serve(AddWritePermOfBroker, 'default', async (request, { routes, kv, saveKv, records }) => {
+    const brokerName = need(request.header, 'brokerName');
     const addTopicCount = routes.addWritePerm(brokerName);
     records.changed();
     if (kv.delete(READ_ONLY_NAMESPACE, brokerName)) await saveKv(kv.content);
-    logger.log('info', 'write permission granted', { brokerName, topics: addTopicCount, peer: peer.address });
+    request.subject = { topics: addTopicCount };
     return { code: ResponseCode.SUCCESS, header: { addTopicCount } };
   }),
-} satisfies Requests<'arbiter' | 'config' | 'kv' | 'live' | 'logger' | 'records' | 'registry' | 'routes' | 'saveKv'>;
+} satisfies Requests<'arbiter' | 'config' | 'kv' | 'live' | 'records' | 'registry' | 'routes' | 'saveKv'>;
 
 function claimOf(ext: ReadonlyMap<string, string>): MasterClaim | undefined {
   const text = ext.get(MASTER_CLAIM);

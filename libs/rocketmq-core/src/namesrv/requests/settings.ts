@@ -19,7 +19,8 @@ const KV_VALUE_LENGTH_MAX = 65_536;
 
 /** KV settings, which tools keep in the name server, and the settings of the name server itself. */
 export const settingRequests = {
-  PutKvConfig: serve(PutKvConfig, 'default', async ({ header }, { kv, saveKv }) => {
+  PutKvConfig: serve(PutKvConfig, 'default', async (request, { kv, saveKv }) => {
+    const { header } = request;
     const [namespace, key, value] = [need(header, 'namespace'), need(header, 'key'), need(header, 'value')];
     if (value.length > KV_VALUE_LENGTH_MAX)
       throw new RequestRejected(
@@ -28,6 +29,7 @@ export const settingRequests = {
       );
     if (kv.size >= KV_ENTRIES_MAX && kv.get(namespace, key) === undefined)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `the limit of ${KV_ENTRIES_MAX} KV settings has been reached`);
+    if (kv.get(namespace, key) === value) request.subject = 'unchanged';
     kv.put(namespace, key, value);
     await saveKv(kv.content);
     return { code: ResponseCode.SUCCESS };
@@ -40,8 +42,10 @@ export const settingRequests = {
     return { code: ResponseCode.QUERY_NOT_FOUND, remark: `No config item, Namespace: ${namespace} Key: ${key}` };
   }),
 
-  DeleteKvConfig: serve(DeleteKvConfig, 'default', async ({ header }, { kv, saveKv }) => {
+  DeleteKvConfig: serve(DeleteKvConfig, 'default', async (request, { kv, saveKv }) => {
+    const { header } = request;
     if (kv.delete(need(header, 'namespace'), need(header, 'key'))) await saveKv(kv.content);
+    else request.subject = 'unchanged';
     return { code: ResponseCode.SUCCESS };
   }),
 
@@ -63,8 +67,8 @@ export const settingRequests = {
   UpdateNamesrvConfig: serve(
     UpdateNamesrvConfig,
     'default',
-    ({ body, peer }, { config, logger }) => {
-      const wanted = readPropertiesText((body ?? Buffer.alloc(0)).toString('utf8'));
+    (request, { config }) => {
+      const wanted = readPropertiesText((request.body ?? Buffer.alloc(0)).toString('utf8'));
       for (const key of wanted.keys()) {
         if (!isChangeable(key)) throw new RequestRejected(ResponseCode.NO_PERMISSION, `${key.slice(0, 100)} cannot be changed at run time`);
       }
@@ -72,12 +76,12 @@ export const settingRequests = {
       if (problems[0] !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problems[0]);
       const changes = Object.fromEntries(Object.entries(values).filter(([key]) => wanted.has(key)));
       Object.assign(config, changes);
-      logger.log('info', 'settings were changed at run time', { peer: peer.address, ...changes });
+      request.subject = changes;
       return { code: ResponseCode.SUCCESS };
     },
     'Only settings that are marked as live can be changed, and changes last until the next restart',
   ),
-} satisfies Requests<'config' | 'kv' | 'logger' | 'saveKv'>;
+} satisfies Requests<'config' | 'kv' | 'saveKv'>;
 
 function isChangeable(key: string): boolean {
   return Object.hasOwn(namesrvSettings, key) && (namesrvSettings as Record<string, { changeable?: boolean }>)[key]?.changeable === true;

@@ -1,3 +1,4 @@
+import { ChangeLog } from '../../auth/index.js';
 import type { NamesrvConfig } from '../config.js';
 import { brokerRequests } from './brokers.js';
 import type { NamesrvParts, NamesrvRoute, Row } from './serve.js';
@@ -15,5 +16,6 @@ const requests: Readonly<Record<string, Row<NamesrvParts>>> = { ...topicRequests
 
 /** The requests as one name server serves them. */
 export function namesrvRoutes(parts: NamesrvParts): NamesrvRoute[] {
-  return Object.values(requests).map((row) => row(parts));
+  const changes = new ChangeLog(parts.clock, parts.logger);
+  return Object.values(requests).map((row) => changes.watch(row(parts)));
 }

@@ -1,6 +1,7 @@
 import {
   type BrokerMetadata,
   type ExportedOffset,
+  EXPORT_FIELD,
   isPredefinedGroup,
   isSystemGroup,
   ResponseCode,
@@ -23,6 +24,9 @@ export interface ExportOptions extends MetadataOptions {
 /** Apache 4 does not know the requests for users, and Apache 5 fails them when it has no store for users or policies. */
 const NO_STORE: ReadonlySet<number> = new Set([ResponseCode.REQUEST_CODE_NOT_SUPPORTED, ResponseCode.SYSTEM_ERROR]);
 
+/** For the one request by which the broker logs the export: that of the users if they are included, so that the line mentions the passwords. */
+const announced = (options: ExportOptions) => ({ ...options, ext: new Map([[EXPORT_FIELD, options.only?.join() ?? 'all']]) });
+
 /** Leaves out what every broker makes for itself, and the remains of deleted topics and groups. */
 export async function exportBroker(
   call: AdminCall,
@@ -30,9 +34,9 @@ export async function exportBroker(
   options: ExportOptions,
 ): Promise<BrokerMetadata> {
   const reader = new MetadataReader(call, broker, options);
-  const topics = [...(await new TopicAdmin(call).configs(broker.address, options)).values()].filter(
-    ({ topicName }) => topicKind(topicName, [broker]) !== 'system' && topicProblem(topicName) === undefined,
-  );
+  const topics = [
+    ...(await new TopicAdmin(call).configs(broker.address, isChosen('users', options) ? options : announced(options))).values(),
+  ].filter(({ topicName }) => topicKind(topicName, [broker]) !== 'system' && topicProblem(topicName) === undefined);
   const { groups: allGroups, forbiddenReads } = await reader.groups();
   const groups = allGroups.filter(({ groupName }) => !isPredefinedGroup(groupName) && !isSystemGroup(groupName));
   const groupNames = new Set(groups.map(({ groupName }) => groupName));
@@ -68,7 +72,7 @@ async function exportUsers(call: AdminCall, { brokerName, address }: BrokerAddre
     options.onWarning?.(`failed to list the ${what} on ${brokerName}: ${error.message}`);
     return [];
   };
-  const users = await new UserAdmin(call).list(address, options).catch(without('users'));
+  const users = await new UserAdmin(call).list(address, announced(options)).catch(without('users'));
   if (users.some(({ password }) => !password))
     options.onWarning?.(
       `${brokerName} did not return user passwords: export as a super user over TLS or loopback, or add the passwords to the file by hand`,
