@@ -1,6 +1,6 @@
 import { Command, CommanderError } from 'commander';
 import { isInvalidInput, isLoopback, isOperationFailed } from 'rocketmq-core/client';
-import { type LogStream, programLogger, withoutFlagValue } from 'rocketmq-core/internal';
+import { type LogStream, programLogger, withoutFlagValue } from 'rocketmq-core/service';
 import { clientOptionsOf, type ConnectionFlags, connectionOptions } from './connection/connection-options.js';
 import { DEFAULT_HOST, DEFAULT_PORT, startConsole, type StartOptions } from './server/index.js';
 

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { createRequire } from 'node:module';
 import type { Readable } from 'node:stream';
 import { Argument, Command, CommanderError, Option } from 'commander';
-import { withoutFlagValue } from 'rocketmq-core/internal';
+import { withoutFlagValue } from 'rocketmq-core/service';
 import { clientOptionsOf, type ConnectionFlags, connectionOptions } from '../connection/connection-options.js';
 import { withCanonicalNames } from './command-names.js';
 import { commandGroups } from './commands/command-groups.js';

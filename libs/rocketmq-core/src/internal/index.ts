@@ -1,5 +1,5 @@
 // For the other packages of this project. Any release may change these names.
-export { messageOf, oneLine, smallFileSizes } from '../base/index.js';
+export { messageOf, smallFileSizes } from '../base/index.js';
 export { DLQ_PREFIX, isRetryTopic, RETRY_PREFIX, TRACE_TOPIC } from '../protocol/index.js';
 export { createSystemNetwork, type Network } from '../remoting/index.js';
 export {
@@ -16,6 +16,4 @@ export {
 } from '../runtime/index.js';
 export { applicationFeatures } from '../service/application-features.js';
 export { boundedEntry } from '../service/log-entry.js';
-export { LOST_LINES_METRIC, type LogStream, programLogger } from '../service/log-output.js';
 export { runService } from '../service/service-run.js';
-export { withoutFlagValue } from '../service/unknown-flag.js';

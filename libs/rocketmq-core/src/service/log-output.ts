@@ -5,6 +5,7 @@ import { boundedEntry } from './log-entry.js';
 /** Characters that wait for a slow reader. Later lines are lost. */
 const BACKLOG_LENGTH_MAX = 4 * MIB;
 
+/** The counter of `Logger.lostLines`. */
 export const LOST_LINES_METRIC = { name: 'rocketmq_log_lost_lines_total', help: 'Log lines that could not be written.' } as const;
 
 /** A terminal, a pipe or a file. Its owner must listen to its errors. */
@@ -14,7 +15,7 @@ export interface LogStream {
 }
 
 /** Writes lines to a stream that may fail or stall, such as a file on a full disk. It never waits, and counts the lines that it loses. */
-export class LogOutput {
+class LogOutput {
   count = 0;
   private unreported = 0;
   /** The count in the notice that is being written, or 0 for any other line. */

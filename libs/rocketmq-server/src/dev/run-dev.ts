@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { messageOf, programLogger, runService, SystemClock } from 'rocketmq-core/internal';
-import { type Logger, OperationFailed, type ProcessDoor, type Service } from 'rocketmq-core/service';
+import { messageOf, runService, SystemClock } from 'rocketmq-core/internal';
+import { type Logger, OperationFailed, type ProcessDoor, programLogger, type Service } from 'rocketmq-core/service';
 import { type DevAddresses, DevCluster, type DevOptions } from './dev-cluster.js';
 
 const STOP_TIMEOUT_MS = 5000;

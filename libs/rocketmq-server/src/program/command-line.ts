@@ -1,7 +1,6 @@
 import { Command, CommanderError } from 'commander';
 import { readFileSync } from 'node:fs';
-import { withoutFlagValue } from 'rocketmq-core/internal';
-import type { CommandLine, ProcessDoor, SettingTable } from 'rocketmq-core/service';
+import { type CommandLine, type ProcessDoor, type SettingTable, withoutFlagValue } from 'rocketmq-core/service';
 
 interface PackageInfo {
   readonly name: string;

@@ -1,6 +1,5 @@
 import { pino } from 'pino';
-import { programLogger } from 'rocketmq-core/internal';
-import type { Logger, ProcessDoor } from 'rocketmq-core/service';
+import { type Logger, type ProcessDoor, programLogger } from 'rocketmq-core/service';
 
 export interface LogSettings {
   readonly logLevel: string;

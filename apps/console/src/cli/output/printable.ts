@@ -1,4 +1,4 @@
-import { oneLine as printable } from 'rocketmq-core/internal';
+import { oneLine as printable } from 'rocketmq-core/service';
 
 export { printable };
 
