@@ -9,7 +9,7 @@ import { causeText } from '../supervision/driver-errors.js';
 import { runEndHooks, type EndHook } from '../unit-of-work/end-hooks.js';
 import { TransactionState, type Phase } from '../unit-of-work/transaction-state.js';
 import { turnAssigner } from '../unit-of-work/unit-of-work.js';
-import { logText } from '../telemetry/log-text.js';
+import { logText } from '../log-text.js';
 
 /** A transaction, or an inner transaction within it. */
 export interface BufferedLevel<Transaction = BufferedTransaction> {

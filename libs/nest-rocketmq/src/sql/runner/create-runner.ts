@@ -6,7 +6,7 @@ import { causeText, mayBeIdleTimeout } from '../../supervision/driver-errors.js'
 import type { RunnerOptions } from './runner-options.js';
 import { TransactionRunner } from './transaction-runner.js';
 import { SUPPORTED_LIBRARIES, UNGUARDED } from '../base/interception.js';
-import { logText } from '../../telemetry/log-text.js';
+import { logText } from '../../log-text.js';
 
 const BYPASS = 'ran a statement on a second connection while its transaction was open, so a rollback will not undo that statement';
 const BYPASS_REMEDY = {
