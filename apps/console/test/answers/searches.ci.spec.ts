@@ -65,7 +65,9 @@ describe('a search by key', () => {
     const all = await (await bed.logIn()).call('GET messages', search);
     expect([all.messages.length, all.problems]).toEqual([4, []]);
     // This user may query the index, but may not read the queues.
-    const indexed = await (await bed.logIn(support)).call('GET messages', search);
+    const api = await bed.logIn(support);
+    expect((await api.call('GET messages.csv', search)).slice(-500)).toContain('The export may be incomplete');
+    const indexed = await api.call('GET messages', search);
     expect([indexed.messages.length, indexed.problems]).toMatchObject([3, [{ code: 'truncated' }]]);
   });
 });

@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { freeListenPort } from 'rocketmq-core/testing';
+import { eventually, freeListenPort } from 'rocketmq-core/testing';
 import { Cluster } from '../../../../libs/rocketmq-core/test/client/cluster.js';
 import { tethered } from '../../../../libs/rocketmq-core/test/kit/tethered.js';
 
@@ -50,6 +50,21 @@ describe('bodies of the largest size under a heap of 256 MiB', () => {
       expect(rows.map((row) => row.endsWith(`,"utf8","'=${'""'.repeat(BODY_SIZE - 1)}"`))).toEqual([true, true, false]);
       expect(rows[2]).toContain('The export was truncated');
     }
+  });
+
+  it('are found by the command, although all of them together exceed the heap', async () => {
+    const client = await cluster.client();
+    await client.admin().topics.createOrUpdate({ topic: 'keyed', readQueueNums: 1, writeQueueNums: 1 });
+    const producer = client.producer({ group: 'keys' });
+    await producer.start();
+    const body = Buffer.alloc(BODY_SIZE - 1024, 'x');
+    for (let sent = 0; sent < 64; sent++) await producer.send({ topic: 'keyed', body, keys: ['large'] });
+    await eventually(async () => (await client.admin().messages.byKey('keyed', 'large', { lazyBodies: true })).items.length === 64);
+    const child = run('find', 'large', '--json');
+    let bytes = 0;
+    child.stdout.on('data', (chunk: Buffer) => (bytes += chunk.length));
+    const [code] = await once(child, 'close');
+    expect([code, Math.floor(bytes / body.length)]).toEqual([0, 64]);
   });
 
   it('are printed by the command', async () => {

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { stringify } from 'csv-stringify/sync';
 import type { ReceivedMessage } from 'rocketmq-core/client';
-import { complete } from '../api-error.js';
+import { complete, noticedProblems } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import type { Found } from './message-rows.js';
 
@@ -74,6 +74,7 @@ export async function exportCsv<T>(
   let size = 0;
   let isCut = false;
   let cursor: string | undefined;
+  const notices = new Set<string>();
   for (let page = 0; page < PAGES_MAX && size < SIZE_MAX; page++) {
     const found: Found<T> = complete(await search({ limit: PAGE_ROWS, cursor }));
     for (const item of found.items) {
@@ -84,12 +85,14 @@ export async function exportCsv<T>(
         size += bytes.length;
       }
     }
+    for (const { message } of noticedProblems(found)) notices.add(`The export may be incomplete: ${message}.`);
     cursor = found.cursor;
     if (cursor === undefined) break;
   }
   const notes = (await brokers.departedSets()).map(
     ({ source, message }) => `The export does not include messages from ${source}: ${message}.`,
   );
+  notes.push(...notices);
   if (isCut || cursor !== undefined) notes.push(TRUNCATED);
   const noteRows = notes.flatMap((note) => rowBytes(Object.keys(columns).map((_, column) => (column === 0 ? note : undefined))));
   return Buffer.concat([...file, ...noteRows]);
