@@ -28,7 +28,7 @@ interface Outputs {
   'POST session': SessionInfo;
   'GET permissions': { readonly forbidden: readonly Action[] };
   'GET overview': Overview;
-  'GET rates': Series<'inRate' | 'outRate'>;
+  'GET rates': Series<'inRate' | 'outRate'> & Partial<PartialResult>;
   'GET settings': BrokerSettings;
   'GET topics': PartialResult & { readonly topics: readonly TopicRow[] };
   'GET topic': TopicDetail;

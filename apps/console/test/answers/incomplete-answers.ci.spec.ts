@@ -62,7 +62,7 @@ const table: readonly Row[] = [
   ['GET session', 'whole', 'whole', 'whole'],
   ['GET permissions', 'whole', 'whole', 'whole'],
   ['GET overview', 'whole', 'whole', 'notice'],
-  ['GET rates', 'whole', 'whole', 'whole'],
+  ['GET rates', 'whole', 'whole', 'assumed'],
   ['GET settings?address=<address>', 'whole', 'whole', 'whole'],
   ['GET topics', 'whole', 'whole', 'whole'],
   ['GET topic?topic=orders', 'notice', 'whole', 'notice'],
@@ -210,5 +210,9 @@ it('names a broker that is silent', async () => {
   await logIn(root);
   const silentAddress = await bed.addSilentBroker();
   await bed.fixture.clock.advance(120_000);
+  await bed.fixture.until(
+    () => api.call('GET rates'),
+    ({ problems }) => problems !== undefined,
+  );
   await expectOutcomes(([, , , silent]) => silent, 'broker-unreachable', new RegExp(silentAddress));
 });

@@ -112,6 +112,7 @@ it('names a broker without an index, and one that is stopped', async () => {
   expect((await bed.run('find nothing')).stderr).toContain('messageIndexEnable=false');
   await bed.fixture.cluster.stopBroker('b');
   expect(await bed.admin.catalog.groups()).toMatchObject({ failures: [], notices: [{ kind: 'stopped', source: 'b' }] });
+  expect((await bed.admin.topics.list()).notices).toMatchObject([{ kind: 'stopped', source: 'b' }]);
   const { code, stdout } = await bed.run(`consumerProgress -g ${group} --json`);
   expect([code, JSON.parse(stdout)]).toMatchObject([0, { problems: [{ source: 'b', code: 'broker-unreachable' }] }]);
 });

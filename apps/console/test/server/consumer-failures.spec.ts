@@ -58,6 +58,26 @@ describe('a failure that no broker knows of', () => {
     expect(await failuresOf('audit')).toEqual([]);
   });
 
+  it('is reported for each of more than 50 active groups', async () => {
+    const crowd = await fixture.cluster.client();
+    const names = Array.from({ length: 55 }, (_, index) => `crowd-${index}`);
+    const failed = new Set<string>();
+    const start = (group: string) => {
+      const onMessage = () => {
+        failed.add(group);
+        return { retry: true, delayMs: 30_000 } as const;
+      };
+      return crowd.pushConsumer({ ...subscribed, group, orderly: true, onMessage }).start();
+    };
+    await Promise.all(names.map(start));
+    const isCrowd = ({ group }: { group: string }) => names.includes(group);
+    await eventually(async () => failed.size === 55 && (await client.admin().catalog.lags()).items.filter(isCrowd).length === 55);
+    const { groups } = await (await fixture.open()).call('GET failures');
+    expect(groups.filter((row) => isCrowd(row) && row.inConsumers?.isOrderly === true)).toHaveLength(55);
+    await crowd.shutdown();
+    for (const group of names) await client.admin().groups.delete(group, { cleanOffset: true });
+  });
+
   it('is reported although 100 abandoned groups have a greater lag, also while a broker is unreachable', async () => {
     const { topics, groups, offsets } = client.admin();
     await topics.createOrUpdate({ topic: 'busy', readQueueNums: 1, writeQueueNums: 1 });

@@ -19,6 +19,8 @@ export const firstOfEachSet = (sorted: readonly BrokerNode[]): BrokerNode[] =>
 export class BrokerMonitor {
   private readonly seen = new Map<string, { readonly node: BrokerNode; readonly atMs: number }>();
   private readonly histories = { inRate: new History(), outRate: new History() };
+  /** For each address, the last sample for which a registered broker gave no figures. */
+  private readonly missedAtMs = new Map<string, number>();
 
   constructor(
     private readonly cluster: ClusterAdmin,
@@ -68,13 +70,20 @@ export class BrokerMonitor {
 
   rates(address = ALL): Output<'GET rates'> {
     const { inRate, outRate } = this.histories;
-    return { at: inRate.at, inRate: inRate.valuesOf(address), outRate: outRate.valuesOf(address) };
+    const series = { at: inRate.at, inRate: inRate.valuesOf(address), outRate: outRate.valuesOf(address) };
+    // The chart of one broker has a gap instead, and so has a sum without any figures.
+    if (address !== ALL || this.missedAtMs.size === 0) return series;
+    const message = 'the sums leave out this broker for the times at which it gave no figures';
+    return { ...series, problems: Array.from(this.missedAtMs.keys(), (source) => ({ source, code: 'assumed', message })) };
   }
 
   /** An unreachable cluster leaves a gap. */
   async sample(): Promise<void> {
     const rows = await this.rows().catch(() => []);
     const at = this.clock.now();
+    for (const [address, atMs] of this.missedAtMs) if (at - atMs >= HISTORY_MS) this.missedAtMs.delete(address);
+    if (rows.some(({ figures }) => figures !== undefined))
+      for (const { address, failure } of rows) if (failure !== undefined && failure !== departed) this.missedAtMs.set(address, at);
     for (const rate of ['inRate', 'outRate'] as const) {
       const values = new Map<string, number>();
       for (const { address, role, figures } of rows) {

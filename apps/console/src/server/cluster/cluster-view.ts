@@ -1,5 +1,5 @@
 import { type AdminClient, ClientInstance, type ClientOptions, type Clock } from 'rocketmq-core/client';
-import type { PartialResult, ReportedProblem } from '../../api/index.js';
+import type { FailingGroup, PartialResult, ReportedProblem } from '../../api/index.js';
 import { ApiError, failureOf } from '../api-error.js';
 import { BrokerMonitor } from './broker-monitor.js';
 import { LagMonitor } from './lag-monitor.js';
@@ -8,6 +8,9 @@ import { ResendJobs } from './resend-jobs.js';
 import { Survey } from './survey.js';
 
 const REQUESTS_MAX = 128;
+
+/** What the members of a group report about their failures. */
+export type Reported = Pick<FailingGroup, 'inConsumers' | 'lastFailure'> & { readonly problems: readonly ReportedProblem[] };
 
 /** Undefined if a group's only members may be connected to a broker that has not responded. */
 export type MemberCount = number | 'denied' | undefined;
@@ -22,7 +25,7 @@ export class ClusterView {
   readonly brokers: BrokerMonitor;
   readonly lags: LagMonitor;
   readonly memberCounts: Survey<MemberCount>;
-  readonly reportedProblems: Survey<readonly ReportedProblem[]>;
+  readonly reportedProblems: Survey<Reported>;
   readonly resends: ResendJobs;
   private started: Promise<void> | undefined;
   private requests = 0;

@@ -1,6 +1,6 @@
 import type { GroupLag, GroupMember, LastFailure } from 'rocketmq-core/client';
-import type { ConsumerFailures, FailingGroup, ReportedProblem } from '../../api/index.js';
-import type { ClusterView } from '../cluster/cluster-view.js';
+import type { ConsumerFailures } from '../../api/index.js';
+import type { ClusterView, Reported } from '../cluster/cluster-view.js';
 import { ttlBySize } from '../cluster/read-cache.js';
 import { askEach, liveFirst, memberCounts } from './group-survey.js';
 import { reportedBy } from './reported-problems.js';
@@ -9,8 +9,6 @@ const ASKED_GROUPS_MAX = 50;
 const TTL_MS_PER_REQUEST = 500;
 /** A frozen consumer must not hold up the overview for long. */
 const LIMITS = { timeoutMs: 2000 };
-
-type Reported = Pick<FailingGroup, 'inConsumers' | 'lastFailure'> & { readonly problems: readonly ReportedProblem[] };
 
 function failuresAmong(members: readonly GroupMember[], { topics: lags }: GroupLag): ConsumerFailures | undefined {
   const reports = members.flatMap(({ report }) => report ?? []);
@@ -49,16 +47,19 @@ export async function consumerFailures(view: ClusterView): Promise<ReadonlyMap<s
   const counts = groups.length > 2 * ASKED_GROUPS_MAX ? await memberCounts(view) : undefined;
   // The first groups are asked whatever their count, which may be outdated or unknown.
   const surveyed = groups.filter(({ group }, index) => index < 2 * ASKED_GROUPS_MAX || Number(counts?.get(group)) > 0);
+  const activeGroups = groups.filter(isActive);
   const askActive = async () => {
     const byGroup = new Map<string, Reported>();
-    const chosen = groups.filter(isActive).slice(0, ASKED_GROUPS_MAX);
+    const chosen = activeGroups.slice(0, ASKED_GROUPS_MAX);
     return { byGroup, ttlMs: await askConsumers(view, chosen, (group, reported) => byGroup.set(group, reported)) };
   };
   // Idle groups can have problems too. The wider survey is repeated less often, so that it does not delay the news about active groups.
   const [wide, active] = await Promise.all([
-    view.reportedProblems.read((note) => askConsumers(view, surveyed, (group, { problems }) => note(group, problems))),
+    view.reportedProblems.read((note) => askConsumers(view, surveyed, note)),
     view.cache.read('active consumers', askActive, ({ ttlMs }) => ttlMs),
   ]);
-  const problemsOnly = [...wide].map(([group, problems]) => [group, { problems }] as const);
-  return new Map<string, Reported>([...problemsOnly, ...active.byGroup]);
+  // The failures in the wider survey are older, so they count only for the active groups that were not asked just now.
+  const unasked = new Set(activeGroups.slice(ASKED_GROUPS_MAX).map(({ group }) => group));
+  const older = [...wide].map(([group, reported]) => [group, unasked.has(group) ? reported : { problems: reported.problems }] as const);
+  return new Map<string, Reported>([...older, ...active.byGroup]);
 }

@@ -34,7 +34,7 @@ const maxProblems = 5;
 
 const isPartial = ({ problems = [] }: Partial<PartialResult>) => problems.some(({ code }) => code !== 'assumed');
 
-function Problems({ problems = [] }: Partial<PartialResult>) {
+export function Problems({ problems = [] }: Partial<PartialResult>) {
   const { t } = useI18n();
   if (problems.length === 0) return null;
   const lines = [...new Set(problems.map(({ source, code, message }) => `${source}: ${t.errors[code]} (${message})`))];

@@ -3,7 +3,7 @@ import { type Column, DataTable } from '../../components/data-table.js';
 import { useFailures } from '../../components/failures.js';
 import { useGroupsTable } from '../../components/groups-table.js';
 import { Figures, Page, Panel } from '../../components/layout.js';
-import { Loaded } from '../../components/loaded.js';
+import { Loaded, Problems } from '../../components/loaded.js';
 import { cardHeight, useIsNarrow } from '../../components/narrow.js';
 import { NoBrokers } from '../../components/no-brokers.js';
 import { ReportedProblems } from '../../components/reported-problems.js';
@@ -77,14 +77,17 @@ function Rates({ address }: { address: string | undefined }) {
   const { t } = useI18n();
   const { data } = useApi('GET rates', { address });
   return (
-    <div className="columns">
-      <Panel title={t.overview.inChart}>
-        <TimeChart label={t.overview.inChart} color="blue" points={pointsOf(data, 'inRate')} />
-      </Panel>
-      <Panel title={t.overview.outChart}>
-        <TimeChart label={t.overview.outChart} color="green" points={pointsOf(data, 'outRate')} />
-      </Panel>
-    </div>
+    <>
+      <Problems {...data} />
+      <div className="columns">
+        <Panel title={t.overview.inChart}>
+          <TimeChart label={t.overview.inChart} color="blue" points={pointsOf(data, 'inRate')} />
+        </Panel>
+        <Panel title={t.overview.outChart}>
+          <TimeChart label={t.overview.outChart} color="green" points={pointsOf(data, 'outRate')} />
+        </Panel>
+      </div>
+    </>
   );
 }
 
