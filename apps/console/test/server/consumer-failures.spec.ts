@@ -71,7 +71,8 @@ describe('a failure that no broker knows of', () => {
     };
     await Promise.all(names.map(start));
     const isCrowd = ({ group }: { group: string }) => names.includes(group);
-    await eventually(async () => failed.size === 55 && (await client.admin().catalog.lags()).items.filter(isCrowd).length === 55);
+    const behind = async () => (await client.admin().catalog.lags()).items.filter((row) => isCrowd(row) && row.lag > 0);
+    await eventually(async () => failed.size === 55 && (await behind()).length === 55);
     const { groups } = await (await fixture.open()).call('GET failures');
     expect(groups.filter((row) => isCrowd(row) && row.inConsumers?.isOrderly === true)).toHaveLength(55);
     await crowd.shutdown();

@@ -48,15 +48,6 @@ describe('RemotingClient', () => {
   });
   const ask = (question = 'x', options = { timeoutMs }) => client.invoke(server.address, Ask, { question }, options);
 
-  it('refuses a request above the frame limit, and names the limit', async () => {
-    const call = client.invoke(server.address, Ask, { question: 'x' }, { timeoutMs, body: Buffer.alloc(16 * 1024 * 1024) });
-    await expect(call).rejects.toMatchObject({
-      reason: 'refused',
-      retriable: false,
-      message: expect.stringMatching(/^ASK was not sent: the request has \d+ bytes with its header, but the limit is 16777216 bytes$/),
-    });
-  });
-
   it('dials once for callers that come together, and again after the connection is lost', async () => {
     const lost: string[] = [];
     const noticed = new Promise<void>((resolve) => client.onClose((address) => (lost.push(address), resolve())));

@@ -87,6 +87,14 @@ describe('the memory of an answer that is not sent', () => {
   });
 });
 
+it('names the limit of a frame when the peer closes the connection over a larger request', async () => {
+  const { client } = newWorld();
+  await expect(client.invoke(Ask, { question: 'x' }, { timeoutMs, body: Buffer.alloc(16 * 1024 * 1024) })).rejects.toMatchObject({
+    reason: 'connection',
+    message: expect.stringMatching(/closed by the peer; the request had 16777216 bytes .* if a frame exceeds 16777216 bytes$/),
+  });
+});
+
 describe('a request that waits in its lane', () => {
   it('counts for its connection, and is handled when the lane opens', async () => {
     const { clock, lane, right, open, client, server } = newWorld(2);
