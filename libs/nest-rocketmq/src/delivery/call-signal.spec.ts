@@ -11,7 +11,7 @@ describe.each([
 ])('%s call with a time limit', (_, waits) => {
   async function callFor(durationMs: number) {
     const clock = new FakeClock();
-    const limit = new CallSignal({ call: new AbortController(), name: 'Orders.take', timeoutMs: 100, clock });
+    const limit = new CallSignal(new AbortController(), 'Orders.take', 100, clock);
     const handler = () => new Promise((resolve) => void clock.after(durationMs, () => resolve('done')));
     const ended = limit.run(handler, waits, (timed) => timed()).catch((error: unknown) => error);
     await clock.advance(durationMs);
@@ -33,7 +33,7 @@ describe.each([
 });
 
 describe('the signal of a call with a time limit', () => {
-  const signalOf = (call: AbortController) => new CallSignal({ call, name: 'Orders.take', timeoutMs: 100, clock: new FakeClock() }).signal;
+  const signalOf = (call: AbortController) => new CallSignal(call, 'Orders.take', 100, new FakeClock()).signal;
 
   it("has the consumer's reason, whether it is read before or after the consumer aborts the call", () => {
     const call = new AbortController();

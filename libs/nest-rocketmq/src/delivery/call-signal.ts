@@ -3,13 +3,6 @@ import type { Clock } from 'rocketmq-core/client';
 import { HandlerTimeoutError } from '../errors.js';
 import type { EndpointCall } from '../listener/listener-endpoint.js';
 
-interface CallSignalParts {
-  readonly call: EndpointCall;
-  readonly name: string;
-  readonly timeoutMs: number;
-  readonly clock: Clock;
-}
-
 type Task = () => Promise<unknown>;
 
 /** This package reads the signal for its own purposes too, so `ResultDecider`, and not the consumer, decides whether a call was aborted. */
@@ -38,7 +31,12 @@ export class CallSignal {
   private timeout: AbortController | undefined;
   private joined: AbortSignal | undefined;
 
-  constructor(private readonly parts: CallSignalParts) {}
+  constructor(
+    private readonly call: EndpointCall,
+    private readonly name: string,
+    private readonly timeoutMs: number,
+    private readonly clock: Clock,
+  ) {}
 
   /** Fires only at the timeout. */
   get timedOut(): AbortSignal {
@@ -47,7 +45,7 @@ export class CallSignal {
   }
 
   get signal(): AbortSignal {
-    this.joined ??= joinSignals([signalOf(this.parts.call), this.timedOut]);
+    this.joined ??= joinSignals([signalOf(this.call), this.timedOut]);
     return this.joined;
   }
 
@@ -69,7 +67,7 @@ export class CallSignal {
   }
 
   private async timed(task: Task, onTimeout?: (error: unknown) => void): Promise<unknown> {
-    const { timeoutMs, name, clock } = this.parts;
+    const { timeoutMs, name, clock } = this;
     const expire = () => {
       this.timeout ??= new AbortController();
       this.timeout.abort(new HandlerTimeoutError(name, timeoutMs));

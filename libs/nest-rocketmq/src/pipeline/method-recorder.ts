@@ -2,6 +2,7 @@
 import { Inject, Optional, UseInterceptors, type NestInterceptor } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { finalize, tap, type Observable } from 'rxjs';
+import type { CallState } from '../listener/call-state.js';
 import { withClonesRestored } from '../listener/cloned-refusal.js';
 import { isOutcome, outcomeIn } from '../listener/outcome.js';
 import { isRocketMQContext } from '../listener/rocketmq.context.js';
@@ -10,7 +11,6 @@ import { markIfGenerator } from '../listener/listener-warnings.js';
 import { isTestDouble } from '../listener/listener.metadata.js';
 import { warnAboutMissingModule } from '../listener/missing-module.js';
 import { offerModules } from '../listener/processing-hooks.js';
-import { young } from '../young.js';
 import { noteRefusal, whenStream } from './delivery-end.js';
 import { recordParameterDecorators } from './parameter-recorder.js';
 import { serialized } from './serial-calls.js';
@@ -24,6 +24,36 @@ export const enhancerKeys = {
   filters: '__exceptionFilters__',
 } as const;
 
+/** Writes the results of one call of the method to its record. It is a class for the reason that `young` explains. */
+class MethodObserver {
+  isPending = true;
+
+  constructor(private readonly state: CallState) {}
+
+  next(value: unknown): void {
+    const { state } = this;
+    this.complete();
+    state.methodValue = value;
+    const outcome = outcomeIn(value) ?? withClonesRestored(value);
+    if (isOutcome(outcome) || Array.isArray(outcome)) state.outcome = outcome;
+    noteRefusal(state, value);
+    // After an interceptor has repeated the method successfully, the delivery must fail with a rollback, or the message would be lost.
+    state.hasMethodFailed = false;
+  }
+
+  error(error: unknown): void {
+    const { state } = this;
+    this.complete();
+    state.failure = state.passing = { error };
+    state.failMethod(error);
+  }
+
+  complete(): void {
+    this.isPending = false;
+    this.state.settleMethod();
+  }
+}
+
 /** The innermost interceptor. It is no provider, because an instrumentation would then report the method's error as a detail of our own call. */
 export const methodRecorder: NestInterceptor = {
   intercept(execution, next): Observable<unknown> {
@@ -32,34 +62,14 @@ export const methodRecorder: NestInterceptor = {
     const { callState: state } = context;
     const { transaction } = state;
     state.beginMethod();
-    let isPending = true;
-    const settle = () => {
-      isPending = false;
-      state.settleMethod();
-    };
-    const observer = young({
-      complete: settle,
-      next(value: unknown) {
-        settle();
-        state.methodValue = value;
-        const outcome = outcomeIn(value) ?? withClonesRestored(value);
-        if (isOutcome(outcome) || Array.isArray(outcome)) state.outcome = outcome;
-        noteRefusal(state, value);
-        // After an interceptor has repeated the method successfully, the delivery must fail with a rollback, or the message would be lost.
-        state.hasMethodFailed = false;
-      },
-      error(error: unknown) {
-        settle();
-        state.failure = state.passing = { error };
-        state.failMethod(error);
-      },
-    });
+    const observer = new MethodObserver(state);
     transaction?.resume();
     // An outer interceptor, such as a queue, may continue in the asynchronous context of another message. Nest binds the method to that of `handle`.
     const handled = inDelivery(context, () => next.handle());
     const call = serialized(handled, state).pipe(tap(observer));
     // The operator `timeout` of rxjs unsubscribes while the method is still running. In rxjs 7.2, `tap` does not report that.
-    const failIfPending = () => isPending && state.failMethod(new Error('an interceptor unsubscribed before the handler finished'));
+    const failIfPending = () =>
+      observer.isPending && state.failMethod(new Error('an interceptor unsubscribed before the handler finished'));
     return transaction === undefined ? call : call.pipe(finalize(failIfPending));
   },
 };

@@ -1,6 +1,6 @@
 // Writes to the record of a call which stage it has reached, and what each interceptor has produced before the next one can change it. Nest has no
 // public way to observe either, so this wraps the objects that run its guards, interceptors and pipes. Other calls pass through unchanged.
-import type { CallHandler, NestInterceptor } from '@nestjs/common';
+import type { CallHandler, ExecutionContext, NestInterceptor } from '@nestjs/common';
 import type { ExternalContextCreator } from '@nestjs/core';
 import { GuardsConsumer } from '@nestjs/core/guards/guards-consumer.js';
 import { InterceptorsConsumer } from '@nestjs/core/interceptors/interceptors-consumer.js';
@@ -9,7 +9,6 @@ import { isObservable, of, tap } from 'rxjs';
 import { CallState } from '../listener/call-state.js';
 import { isThrownRefusal } from '../listener/outcome.js';
 import { isRocketMQContext } from '../listener/rocketmq.context.js';
-import { young } from '../young.js';
 import { lastValueOf, noteEmitted } from './delivery-end.js';
 import { isMethodRecorder, methodRecorder } from './method-recorder.js';
 import { recordingArgument } from './parameter-recorder.js';
@@ -21,15 +20,28 @@ const recording = Symbol.for('nest-rocketmq.stages');
 
 const stateIn = (args: readonly unknown[]): CallState | undefined => (isRocketMQContext(args[1]) ? args[1].callState : undefined);
 
-/** Lets the record see what an interceptor receives from the one inside it. */
-function watching(interceptor: NestInterceptor, state: CallState): NestInterceptor {
-  const error = (error: unknown) => {
-    if (isThrownRefusal(error) || !isThrownRefusal(state.passing?.error)) state.passing = { error };
-  };
-  const watched = (next: CallHandler) => next.handle().pipe(tap(young({ next: (value) => noteEmitted(state, value), error })));
-  return young<NestInterceptor>({
-    intercept: (execution, next) => interceptor.intercept(execution, young({ handle: () => watched(next) })),
-  });
+/** Lets the record see what an interceptor receives from the one inside it. Both are classes for the reason that `young` explains. */
+class WatchedInterceptor implements NestInterceptor {
+  constructor(
+    private readonly interceptor: NestInterceptor,
+    private readonly state: CallState,
+  ) {}
+
+  intercept(execution: ExecutionContext, next: CallHandler): ReturnType<NestInterceptor['intercept']> {
+    return this.interceptor.intercept(execution, new WatchedHandler(() => next.handle().pipe(tap(this))));
+  }
+
+  next(value: unknown): void {
+    noteEmitted(this.state, value);
+  }
+
+  error(error: unknown): void {
+    if (isThrownRefusal(error) || !isThrownRefusal(this.state.passing?.error)) this.state.passing = { error };
+  }
+}
+
+class WatchedHandler implements CallHandler {
+  constructor(readonly handle: CallHandler['handle']) {}
 }
 
 /** Makes our interceptor the innermost one, wherever the decorators have put it. Nothing is known about the method of a handler that lacks it. */
@@ -38,7 +50,7 @@ function recordedChain(given: readonly NestInterceptor[], state: CallState): Nes
   state.stage = chain.length < given.length ? 'interceptors' : 'unknown';
   if (state.stage === 'interceptors') chain.push(methodRecorder);
   // The recorder notes its own results, so the last two need no watching.
-  return chain.map((one, at) => (at >= chain.length - 2 && state.stage === 'interceptors' ? one : watching(one, state)));
+  return chain.map((one, at) => (at >= chain.length - 2 && state.stage === 'interceptors' ? one : new WatchedInterceptor(one, state)));
 }
 
 function recordStages(guards: GuardsConsumer, interceptors: InterceptorsConsumer, pipes: PipesConsumer): void {

@@ -1,4 +1,4 @@
-import { OperationFailed, young } from '../base/index.js';
+import { OperationFailed } from '../base/index.js';
 import { detaching } from './detached.js';
 
 export interface Timer {
@@ -55,6 +55,11 @@ const LATE_MS = 10;
 /** The most time that a timeout adds after a blocked event loop. */
 const GRACE_MAX_MS = 1000;
 
+// A class for the reason that `young` explains.
+class SystemTimer implements Timer {
+  constructor(readonly cancel: () => void) {}
+}
+
 /** Callbacks run outside of the caller's AsyncLocalStorages: one timer often serves many calls. */
 export class SystemClock implements Clock {
   private readonly setImmediate = detaching((callback: () => void) => setImmediate(callback));
@@ -69,7 +74,7 @@ export class SystemClock implements Clock {
   after(delayMs: number, callback: () => void, kind?: 'timeout'): Timer {
     if (kind === 'timeout') return this.timeout(delayMs, callback);
     const handle = this.setTimeout(callback, Math.min(Math.max(delayMs, 0), LONGEST_TIMER_MS));
-    return young({ cancel: () => clearTimeout(handle) });
+    return new SystemTimer(() => clearTimeout(handle));
   }
   nextTurn(callback: () => void): void {
     this.setImmediate(callback);
@@ -88,11 +93,9 @@ export class SystemClock implements Clock {
       if (lateMs > LATE_MS) timer = this.after(Math.min(lateMs, GRACE_MAX_MS), expire);
       else expire();
     });
-    return young({
-      cancel: () => {
-        isCancelled = true;
-        timer.cancel();
-      },
+    return new SystemTimer(() => {
+      isCancelled = true;
+      timer.cancel();
     });
   }
 }
