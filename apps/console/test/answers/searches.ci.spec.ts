@@ -54,6 +54,14 @@ describe('a search by key', () => {
     expect([await kindsOf('pair', 1), await kindsOf('pair', 2)]).toEqual([['truncated'], undefined]);
   });
 
+  it('in all topics has no notice for more matches than a search by id returns', async () => {
+    await Promise.all(Array.from({ length: 40 }, () => bed.producer.send({ topic: 'public', body: 'one of many', keys: ['many'] })));
+    await eventually(async () => (await bed.admin.messages.byKey('public', 'many')).items.length === 40);
+    const { items, notices } = await bed.admin.messages.find('many', ['public']);
+    expect([items.length, notices]).toEqual([40, undefined]);
+    expect((await bed.admin.messages.find('many', ['public'], { limit: 39 })).notices).toMatchObject([{ kind: 'truncated' }]);
+  });
+
   it('finds the rest or says that it is cut off when the response is full', async () => {
     // Random bodies are not compressed, so three of these fill the 12 MiB of a response.
     for (let sent = 0; sent < 4; sent++) await bed.producer.send({ topic: 'public', body: randomBytes(3_500_000), keys: ['large'] });

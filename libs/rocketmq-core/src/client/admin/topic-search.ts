@@ -75,7 +75,9 @@ export class TopicSearch {
     );
     const bytes = sumOf(records, ({ storeSize }) => storeSize);
     const fits = this.bytes + bytes <= BYTES_MAX;
-    for (const notice of results.flatMap(({ notices }) => notices)) this.notices.add(notice);
+    const [byId, byKey] = results;
+    // Ids and keys share an index, so the matches of a key also fill the response to the query by id, which has a lower limit.
+    for (const notice of [...(byId.records.length > 0 ? byId.notices : []), ...byKey.notices]) this.notices.add(notice);
     if (!fits) {
       this.notices.add(truncatedNotice);
       return [];
