@@ -52,9 +52,9 @@ const takesValue = (command: Command | undefined, word = '') =>
 
 /** The next word may be the flag's value, such as a password, which an error about a wrong command or operand would repeat. */
 function refuseUnknownFlag(command: Command, word = ''): void {
+  if (!/^(--[\w.-]+|-[a-z])$/i.test(word) || command.options.some(({ short, long }) => word === short || word === long)) return;
   const flags = command.options.flatMap(({ long }) => long ?? []);
-  if (!/^--[\w.-]+$/.test(word) || flags.includes(word)) return;
-  const nearest = nearestName(word, flags);
+  const nearest = word.startsWith('--') ? nearestName(word, flags) : undefined;
   command.error(`error: unknown option '${word}'${nearest === undefined ? '' : `\n(Did you mean ${nearest}?)`}`);
 }
 

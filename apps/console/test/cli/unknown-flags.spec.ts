@@ -33,3 +33,12 @@ describe.each(['--pasword=hunter2', '--pasword hunter2'])('the error about the u
     },
   );
 });
+
+it.each(['-Z hunter2 topicList', 'group reset billing orders -Z hunter2 now'])(
+  'the error about an unknown short flag omits the value in rocketmq %s',
+  async (line) => {
+    const { code, stderr } = await runLine(line);
+    expect([code, stderr]).toEqual([2, expect.stringContaining("unknown option '-Z'")]);
+    expect(stderr).not.toContain('hunter2');
+  },
+);
