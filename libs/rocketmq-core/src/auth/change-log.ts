@@ -4,6 +4,9 @@ import type { Clock, Logger } from '../runtime/index.js';
 
 /** The end of the remark for a change that is in effect, but could not be saved. */
 export const UNSAVED_REMARK = 'the change will be lost when the broker stops';
+/** The start of the remark for a change that is in effect, but that the slaves may lack. */
+export const UNCONFIRMED_REMARK =
+  'the master has made the change, but its slaves have not confirmed it: repeat the request, because a failover could undo the change';
 
 /** What the log reads of a request. */
 export interface LoggedRequest {
@@ -101,7 +104,11 @@ export class ChangeLog {
     if (text === undefined) return route;
     const logged = (request: Q): A => {
       const note = (error?: string) => this.note(command, text, request, error);
-      const answered = (reply: unknown) => void ((reply as { readonly code?: number }).code === ResponseCode.SUCCESS && note());
+      const answered = (reply: unknown) => {
+        const { code, remark } = reply as { readonly code?: number; readonly remark?: string };
+        if (code === ResponseCode.SUCCESS) note();
+        else if (remark?.startsWith(UNCONFIRMED_REMARK) === true) note(remark);
+      };
       const answer = handler(request);
       if (!isPromise(answer)) answered(answer);
       else

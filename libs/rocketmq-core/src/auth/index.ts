@@ -1,6 +1,6 @@
 export type { Action, Need } from './access-control.js';
 export { aclInfoOf, policiesOf, usernameOf } from './acl-info.js';
-export { ChangeLog, UNSAVED_REMARK } from './change-log.js';
+export { ChangeLog, UNCONFIRMED_REMARK, UNSAVED_REMARK } from './change-log.js';
 export { innerRefusal } from './inner-refusal.js';
 export { Permissions } from './policy.js';
 export { parseResourcePattern } from './resource-pattern.js';

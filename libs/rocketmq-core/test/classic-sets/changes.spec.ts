@@ -132,6 +132,20 @@ it('a master sends a slave only the rows that have changed since its version', a
   expect(protocol.decodeHARuntimeInfo((await master.caller.call(protocol.GetBrokerHaStatus, {})).body).masterCommitLogMaxOffset).toBe(0);
 });
 
+it("a SYNC_MASTER logs an administrator's commit that is in effect, although its slave has not confirmed it", async () => {
+  const master = await set.add('SYNC_MASTER', { slaveTimeout: 50 });
+  await set.addSlave(master, { haMasterAddress: await relay.to(master) });
+  await master.caller.send('T', 'a');
+  await master.commit('T', 1);
+  // A commit that follows a reset is a reset too, and waits for the slave.
+  await master.caller.call(protocol.InvokeBrokerToResetOffset, { group: 'G', topic: 'T', timestamp: -1, isForce: true });
+  relay.stall();
+  const commit = { consumerGroup: 'G', topic: 'T', queueId: 0, commitOffset: 0 };
+  const { remark } = await master.caller.call(protocol.UpdateConsumerOffset, commit, { ext: new Map([[protocol.FROM_ADMIN, 'true']]) });
+  expect([remark, await master.offset('T')]).toEqual([expect.stringContaining('have not confirmed it'), 0]);
+  expect(master.logs.filter((line) => line.startsWith('a consumer offset was set'))).toEqual([expect.stringContaining('"commitOffset":0')]);
+});
+
 it('a SYNC_MASTER takes changes before its first slave, doubts them while that stalls, and refuses them without it', async () => {
   const master = await set.add('SYNC_MASTER', { slaveTimeout: 50 });
   expect((await createTopic(master, 'early')).code).toBe(ResponseCode.SUCCESS);

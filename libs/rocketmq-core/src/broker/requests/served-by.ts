@@ -1,3 +1,4 @@
+import { UNCONFIRMED_REMARK } from '../../auth/index.js';
 import { assert } from '../../base/index.js';
 import { ResponseCode, type Command } from '../../protocol/index.js';
 import type { Handler, Reply, Request } from '../../remoting/index.js';
@@ -31,9 +32,6 @@ export const userChange: ServedBy = { ...anyBroker, change: () => ({ tables: ['u
 /** Slaves take it too: consumers read from a slave while the master is away. */
 export const offsetChange: ServedBy = { ...anyBroker, change: () => ({ tables: ['offsets'] }) };
 
-const UNCONFIRMED =
-  'the master has made the change, but its slaves have not confirmed it: repeat the request, because a failover could undo the change';
-
 export const unavailable = (remark: string): Reply => ({ code: ResponseCode.SERVICE_NOT_AVAILABLE, remark });
 
 export function slaveHandler(handler: Handler<Command>, { slaveReply, when }: ServedBy): Handler<Command> {
@@ -54,7 +52,7 @@ export async function changeAndConfirm(
   const reply = await apply();
   assert('code' in reply, 'the handler of a request that changes metadata must return a reply or a promise of one');
   const doubt = reply.code === ResponseCode.SUCCESS ? await role.confirmChange?.(change()) : undefined;
-  return doubt === undefined ? reply : unavailable(`${UNCONFIRMED} (${doubt})`);
+  return doubt === undefined ? reply : unavailable(`${UNCONFIRMED_REMARK} (${doubt})`);
 }
 
 export function masterHandler(handler: Handler<Command>, { change, when }: ServedBy, role: ConfirmingRole): Handler<Command> {
