@@ -118,6 +118,15 @@ it('names a broker without an index, and one that is stopped', async () => {
   await bed.startBroker('b', { messageIndexEnable: false });
   await eventually(async () => (await bed.admin.cluster.brokers()).length === 2);
   expect((await bed.run('find nothing')).stderr).toContain('messageIndexEnable=false');
+  await bed.createTopic('mixed');
+  await eventually(async () => (await bed.admin.catalog.queues('mixed')).items.length === 2);
+  const sendTo = (brokerName: string) =>
+    bed.producer.send({ topic: 'mixed', body: brokerName, keys: ['both'] }, { queue: { ...queue, topic: 'mixed', brokerName } });
+  await sendTo('a');
+  await eventually(async () => (await bed.admin.messages.byKey('mixed', 'both')).items.length === 1);
+  await sendTo('b');
+  await eventually(async () => (await bed.admin.messages.browse('mixed')).items.length === 2);
+  expect((await (await bed.logIn()).call('GET messages', { topic: 'mixed', key: 'both' })).messages).toHaveLength(2);
   await bed.fixture.cluster.stopBroker('b');
   expect(await bed.admin.catalog.groups()).toMatchObject({ failures: [], notices: [{ kind: 'stopped', source: 'b' }] });
   expect((await bed.admin.topics.list()).notices).toMatchObject([{ kind: 'stopped', source: 'b' }]);

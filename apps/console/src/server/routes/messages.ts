@@ -26,6 +26,12 @@ const PRODUCER_GROUP = 'rocketmq-console';
 const INDEX_RESULTS_MAX = 64;
 const SEARCHED_TOPICS_MAX = 2000;
 
+/** Undefined if a broker that has failed, or that has no index, may hold a newer match. */
+function newestStoreTime({ items, failures, notices = [] }: ClusterResult<ReceivedMessage>): number | undefined {
+  const lacksIndex = notices.some(({ kind, source }) => kind === 'truncated' && source !== 'messages');
+  return failures.length > 0 || lacksIndex ? undefined : items[0]?.storeTimestamp;
+}
+
 async function search(
   view: ClusterView,
   { topic, id, limit, cursor, ...filter }: ParsedInput<'GET messages'>,
@@ -48,7 +54,7 @@ async function search(
   });
   if (indexed.items.length <= limit && !indexed.notices?.some(({ kind }) => kind === 'truncated')) return onlyPage(indexed);
   // The index has no paging, so frequent or large matches need the scan. It starts at the newest of them.
-  const end = (indexed.failures.length === 0 ? indexed.items[0]?.storeTimestamp : undefined) ?? filter.end;
+  const end = newestStoreTime(indexed) ?? filter.end;
   const page = await messages.browse(topic, { ...filter, end, limit });
   // A user may be allowed to query the index, but not to read the queues.
   return page.items.length === 0 && page.failures.some(({ error }) => isNoPermission(error)) ? onlyPage(indexed) : page;
