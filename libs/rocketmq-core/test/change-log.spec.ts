@@ -1,15 +1,18 @@
-import { ChangeLog } from '../src/auth/index.js';
+import { accessSettings, ChangeLog, innerSigning } from '../src/auth/index.js';
+import { withDefaults } from '../src/base/index.js';
 import { Broker } from '../src/broker/index.js';
 import type { RequestParts } from '../src/broker/requests/serve.js';
 import { brokerRoutes } from '../src/broker/requests/table.js';
 import { ClientInstance } from '../src/client/index.js';
 import { NameServer } from '../src/namesrv/index.js';
 import { allCommands } from '../src/protocol/commands/all.js';
-import type { Command } from '../src/protocol/index.js';
-import type { Logger } from '../src/runtime/index.js';
+import { AuthListUser, type Command } from '../src/protocol/index.js';
+import { RemotingClient } from '../src/remoting/index.js';
+import { type Logger, SystemClock } from '../src/runtime/index.js';
 import { eventually, FakeClock, MemoryFileSystem } from '../testing/index.js';
 
 const root = { username: 'root', password: 'secret-of-root' };
+const keys = { accessKey: root.username, secretKey: root.password };
 
 describe('the log of changes', () => {
   const lines: Record<string, unknown>[] = [];
@@ -29,7 +32,7 @@ describe('the log of changes', () => {
       logger,
     });
     await broker.start();
-    client = new ClientInstance({ namesrvAddr: namesrv.address, credentials: { accessKey: root.username, secretKey: root.password } });
+    client = new ClientInstance({ namesrvAddr: namesrv.address, credentials: keys });
     await client.start();
   });
   afterAll(async () => {
@@ -65,6 +68,11 @@ describe('the log of changes', () => {
     expect(put).toMatchObject(byRoot({ subject: 'User:shop', policies: [{ entries: [{ resource: 'Topic:orders' }] }] }));
     expect(await linesOf(() => users.list(broker.address))).toMatchObject(byRoot({ message: 'passwords were read', passwords: 3 }));
     expect(await linesOf(() => users.list(broker.address, { omitPasswords: true }))).toEqual([]);
+    const hooks = innerSigning(withDefaults(accessSettings, { innerClientAuthenticationCredentials: JSON.stringify(keys) }));
+    const remoting = new RemotingClient({ clock: new SystemClock(), logger, hooks });
+    const sealed = () =>
+      remoting.invoke(broker.address, AuthListUser, { sealed: true }, { timeoutMs: 5000 }).finally(() => remoting.close(0));
+    expect(await linesOf(sealed)).toMatchObject(byRoot({ message: 'passwords were read', passwords: 3 }));
     expect(await linesOf(() => metadata.export())).toMatchObject(byRoot({ exported: 'all', passwords: 3 }));
     expect(await linesOf(() => metadata.export({ only: ['topics'] }))).toMatchObject(byRoot({ exported: 'topics' }));
   });

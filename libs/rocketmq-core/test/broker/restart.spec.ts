@@ -201,6 +201,24 @@ describe('a power cut', () => {
     await clock.until(fixture.stop());
   });
 
+  it('answers the first commit of a group in time although its disk has stalled', async () => {
+    const clock = new FakeClock();
+    const files = new MemoryFileSystem();
+    await clock.until(fixture.start({ storePathRootDir: '/store' }, { clock, files }));
+    const client = fixture.client();
+    const group = { consumerGroup: 'G', topic: 'Auto', queueId: 0 };
+    await client.subscribe('G', subscriptionTo('Auto'));
+    await client.send('Auto', 'a');
+    const release = files.holdSyncs();
+    const committed = client.call(UpdateConsumerOffset, { ...group, commitOffset: 1 });
+    // Requests of one connection arrive in order.
+    expect(await client.call(QueryConsumerOffset, group)).toMatchObject({ header: { offset: 1 } });
+    await clock.advance(2000);
+    expect(await committed).toMatchObject({ code: ResponseCode.SUCCESS });
+    release();
+    await clock.until(fixture.stop());
+  });
+
   it('leaves no offset ahead of the messages that it counts', async () => {
     const clock = new FakeClock();
     const files = new MemoryFileSystem();

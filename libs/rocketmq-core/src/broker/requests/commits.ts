@@ -1,12 +1,16 @@
 import { RequestRejected } from '../../base/index.js';
 import { isRetryTopic, ResponseCode, type UpdateConsumerOffset } from '../../protocol/index.js';
 import type { Peer, Reply, Request } from '../../remoting/index.js';
+import { waitAtMost } from '../../runtime/index.js';
 import type { QueuePosition } from '../offsets/offset-table.js';
 import type { RequestParts } from './serve.js';
 import { changeAndConfirm } from './served-by.js';
 
 type Commit = Request<typeof UpdateConsumerOffset>;
-type Parts = Pick<RequestParts, 'config' | 'consumers' | 'offsets' | 'offsetsSaved' | 'resets' | 'role' | 'store'>;
+type Parts = Pick<RequestParts, 'clock' | 'config' | 'consumers' | 'offsets' | 'offsetsSaved' | 'resets' | 'role' | 'store'>;
+
+/** Well below the five seconds that clients wait for a commit. */
+const SAVE_WAIT_MS = 2000;
 
 /** A pull consumer may record its own progress through its admin client, and must not be sent back to that offset. */
 export function needsReset(
@@ -63,14 +67,16 @@ export async function commitForAdmin(
  * A group that loses its first offset in a crash starts at a later end of the queue, so that offset is saved before the answer. A retry topic is
  * always read from its start.
  */
-export function commitForConsumer(position: QueuePosition, queueOffset: number, { offsets, offsetsSaved }: Parts): Reply | Promise<Reply> {
+export function commitForConsumer(
+  position: QueuePosition,
+  queueOffset: number,
+  { clock, offsets, offsetsSaved }: Parts,
+): Reply | Promise<Reply> {
   const isStart = offsets.query(position) < 0 && !isRetryTopic(position.topic);
   offsets.commit(position, queueOffset);
   const reply = { code: ResponseCode.SUCCESS };
   if (!isStart) return reply;
-  // The saver logs a failure. The messages of a broker with a full disk must still be consumed.
-  return offsetsSaved().then(
-    () => reply,
-    () => reply,
-  );
+  // The saver logs a failure. The messages of a broker with a full or stalled disk must still be consumed.
+  const saved = offsetsSaved().catch(() => undefined);
+  return waitAtMost(clock, SAVE_WAIT_MS, saved).then(() => reply);
 }
