@@ -69,6 +69,17 @@ describe('the message index', () => {
     await stopped(index);
   });
 
+  it('finds the keys of a file that was copied before its slots were written, although a later checkpoint covers them', async () => {
+    const disk = newDisk();
+    const running = indexOn(disk);
+    for (let n = 1; n <= 3; n++) running.add(keyed(n));
+    running.drain();
+    running.close();
+    const index = indexOn(disk);
+    index.load(1000, { timestamp: NOW + 3000, physicalOffset: 400, isKeyOf: () => true });
+    expect(await Promise.all(['k1', 'k2', 'k3'].map((key) => find(index, key)))).toEqual([[100], [200], [300]]);
+  });
+
   it('looks only at the time that was asked for', async () => {
     const index = indexOn(newDisk());
     for (let n = 1; n <= 20; n++) index.add(keyed(n, 'same'));
