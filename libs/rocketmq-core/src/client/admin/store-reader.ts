@@ -18,6 +18,7 @@ import {
   TRUNCATED,
   UNINDEXED,
 } from '../../protocol/index.js';
+import { isCallRefused } from '../errors.js';
 import { topicName } from '../input-text.js';
 import { present, queueHeader } from '../instance/calls.js';
 import { withoutNamespace } from '../namespace/record-names.js';
@@ -56,6 +57,21 @@ export const READ_MAX = 32;
 const INDEX_COUNT_MAX = 64;
 /** The size at which our brokers end the response to a query. */
 const INDEX_BYTES_MAX = 12 * MIB;
+
+/** Part of the remark with which our brokers refuse a read when the responses that wait for one connection are too large. */
+const CONGESTED = 'has not read earlier responses';
+const ATTEMPTS_MAX = 16;
+
+/** Parallel reads of large messages fill the connection. The refusal arrives after the responses that caused it, so a new attempt needs no pause. */
+async function despiteCongestion<T>(read: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await read();
+    } catch (error) {
+      if (attempt === ATTEMPTS_MAX || !isCallRefused(error) || error.remark?.includes(CONGESTED) !== true) throw error;
+    }
+  }
+}
 
 /** Reads the queues and the index of a broker at a known address. Every method throws CallRefused and OperationFailed. */
 export class StoreReader {
@@ -116,8 +132,8 @@ export class StoreReader {
   /** As `read`, with the messages of each response together. */
   async *pages({ address, queue, from, to }: QueueRange, limits: AdminCallLimits): AsyncIterable<readonly MessageExt[]> {
     for (let queueOffset = from; queueOffset < to;) {
-      const countMax = Math.min(READ_MAX, to - queueOffset);
-      const { messages, nextOffset } = await this.call.read(address, { queue, queueOffset, countMax }, limits);
+      const place = { queue, queueOffset, countMax: Math.min(READ_MAX, to - queueOffset) };
+      const { messages, nextOffset } = await despiteCongestion(() => this.call.read(address, place, limits));
       yield messages.filter((message) => message.queueOffset < to);
       if (nextOffset <= queueOffset) return;
       queueOffset = nextOffset;
@@ -151,7 +167,8 @@ export class StoreReader {
     limits: AdminCallLimits,
     matches: (record: MessageExt) => boolean,
   ): Promise<Indexed> {
-    const asked = this.call.broker(address, QueryMessage, query, { ...limits, ext: new Map([[TRUNCATED, 'true']]) });
+    const options = { ...limits, ext: new Map([[TRUNCATED, 'true']]) };
+    const asked = despiteCongestion(() => this.call.broker(address, QueryMessage, query, options));
     const answer = await unlessRefusedWith(ResponseCode.QUERY_NOT_FOUND, asked);
     const records = answer?.body === undefined ? [] : decodeRecords(answer.body);
     const topic = this.call.nameInCluster(query.topic);
