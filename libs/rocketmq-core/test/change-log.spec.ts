@@ -3,7 +3,7 @@ import { withDefaults } from '../src/base/index.js';
 import { Broker } from '../src/broker/index.js';
 import type { RequestParts } from '../src/broker/requests/serve.js';
 import { brokerRoutes } from '../src/broker/requests/table.js';
-import { ClientInstance } from '../src/client/index.js';
+import { ClientInstance, dlqTopic } from '../src/client/index.js';
 import { NameServer } from '../src/namesrv/index.js';
 import { allCommands } from '../src/protocol/commands/all.js';
 import { AuthListUser, type Command } from '../src/protocol/index.js';
@@ -75,6 +75,17 @@ describe('the log of changes', () => {
     expect(await linesOf(sealed)).toMatchObject(byRoot({ message: 'passwords were read', passwords: 3 }));
     expect(await linesOf(() => metadata.export())).toMatchObject(byRoot({ exported: 'all', passwords: 3 }));
     expect(await linesOf(() => metadata.export({ only: ['topics'] }))).toMatchObject(byRoot({ exported: 'topics' }));
+  });
+
+  it('names the user who dismisses the dead letters of a group', async () => {
+    const topic = dlqTopic('mailing');
+    await client.admin().topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 });
+    const producer = client.producer({ group: 'letters' });
+    await producer.start();
+    await producer.send({ topic, body: 'secret' });
+    await eventually(async () => (await client.deadLetters().list(['mailing']))[0]?.messages === 1);
+    const dismissed = await linesOf(() => client.deadLetters().dismiss('mailing'));
+    expect(dismissed.slice(-1)).toMatchObject(byRoot({ topic, consumerGroup: 'mailing_redrive', commitOffset: 1 }));
   });
 
   it("ignores an application's traffic, and limits the steps of a tool", async () => {

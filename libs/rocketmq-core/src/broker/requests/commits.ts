@@ -1,5 +1,5 @@
 import { RequestRejected } from '../../base/index.js';
-import { isRetryTopic, ResponseCode, type UpdateConsumerOffset } from '../../protocol/index.js';
+import { isDlqTopic, isRetryTopic, REDRIVE_SUFFIX, ResponseCode, type UpdateConsumerOffset } from '../../protocol/index.js';
 import type { Peer, Reply, Request } from '../../remoting/index.js';
 import { waitAtMost } from '../../runtime/index.js';
 import type { QueuePosition } from '../offsets/offset-table.js';
@@ -11,6 +11,8 @@ type Parts = Pick<RequestParts, 'clock' | 'config' | 'consumers' | 'offsets' | '
 
 /** Well below the five seconds that clients wait for a commit. */
 const SAVE_WAIT_MS = 2000;
+
+const subjectOf = (previousOffset: number, queueOffset: number) => (previousOffset === queueOffset ? 'unchanged' : { previousOffset });
 
 /** A pull consumer may record its own progress through its admin client, and must not be sent back to that offset. */
 export function needsReset(
@@ -57,7 +59,7 @@ export async function commitForAdmin(
   { offsets, offsetsSaved }: Parts,
 ): Promise<Reply> {
   const previous = offsets.query(position);
-  request.subject = previous === queueOffset ? 'unchanged' : { previousOffset: previous };
+  request.subject = subjectOf(previous, queueOffset);
   offsets.commit(position, queueOffset);
   if (previous < 0 || queueOffset < previous) await offsetsSaved();
   return { code: ResponseCode.SUCCESS };
@@ -68,11 +70,15 @@ export async function commitForAdmin(
  * always read from its start.
  */
 export function commitForConsumer(
+  request: Commit,
   position: QueuePosition,
   queueOffset: number,
   { clock, offsets, offsetsSaved }: Parts,
 ): Reply | Promise<Reply> {
-  const isStart = offsets.query(position) < 0 && !isRetryTopic(position.topic);
+  const previous = offsets.query(position);
+  // Those who resend or dismiss dead letters commit as a consumer does, but are administrators.
+  if (isDlqTopic(position.topic) && position.group.endsWith(REDRIVE_SUFFIX)) request.subject = subjectOf(previous, queueOffset);
+  const isStart = previous < 0 && !isRetryTopic(position.topic);
   offsets.commit(position, queueOffset);
   const reply = { code: ResponseCode.SUCCESS };
   if (!isStart) return reply;

@@ -123,7 +123,7 @@ export const consumingRequests = {
     if (!positions.acceptsCommit(peer, position, commitOffset, ext.has(FROM_ADMIN)))
       return { code: ResponseCode.SUCCESS, remark: 'The offset is outdated' };
     if (ext.has(FROM_ADMIN)) return commitForAdmin(request, position, commitOffset, broker);
-    return commitForConsumer(position, commitOffset, broker);
+    return commitForConsumer(request, position, commitOffset, broker);
   }),
 
   InvokeBrokerToResetOffset: serveWith(InvokeBrokerToResetOffset, 'admin', offsetChange, invokeBrokerToResetOffset),
