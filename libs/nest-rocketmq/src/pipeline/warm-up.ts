@@ -16,11 +16,16 @@ const interceptors: NestInterceptor[] = [
   { intercept: (_, next) => Promise.resolve(next.handle().pipe(tap(ignore))) },
 ];
 
-/** Makes as many empty calls as a listener can have open. They involve no code of the application. */
+/** Makes as many empty calls as a listener can have open. They involve no enhancer of the application. Never rejects. */
 export async function warmUpPipeline(concurrency = CALLS): Promise<void> {
   const consumer = new InterceptorsConsumer();
-  for (let count = 0; count < Math.min(concurrency, CALLS_MAX); count++) {
-    const stream = (await consumer.intercept(interceptors, [], consumer, ignore, () => Promise.resolve())) as Observable<unknown>;
-    await stream.forEach(ignore);
+  try {
+    for (let count = 0; count < Math.min(concurrency, CALLS_MAX); count++) {
+      const stream = (await consumer.intercept(interceptors, [], consumer, ignore, () => Promise.resolve())) as Observable<unknown>;
+      // A real call subscribes with `forEach` too, which has a literal of its own.
+      await stream.forEach(ignore);
+    }
+  } catch {
+    // Some applications and tracers wrap `intercept` and expect the arguments of a real call. Listeners work without these calls.
   }
 }
