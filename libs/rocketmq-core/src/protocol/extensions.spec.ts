@@ -5,6 +5,8 @@ describe('the extensions of the protocol', () => {
     expect({ ...extensions }).toEqual({
       ACCEPTS_CHECKS: 'NEST_ACCEPTS_CHECKS',
       ALL_TOPICS_FIELD: 'allTopics',
+      EXPORT_FIELD: 'export',
+      OMIT_PASSWORDS: 'omitPasswords',
       REPLY_CHECK: 'NEST_REPLY_CHECK',
       REPLY_GROUP: 'NEST_REPLY_GROUP',
       DEFAULT_RESERVED_HOURS: 72,
