@@ -81,9 +81,7 @@ export class BrokerMonitor {
   async sample(): Promise<void> {
     const rows = await this.rows().catch(() => []);
     const at = this.clock.now();
-    for (const [address, atMs] of this.missedAtMs) if (at - atMs >= HISTORY_MS) this.missedAtMs.delete(address);
-    if (rows.some(({ figures }) => figures !== undefined))
-      for (const { address, failure } of rows) if (failure !== undefined && failure !== departed) this.missedAtMs.set(address, at);
+    this.noteMissed(rows, at);
     for (const rate of ['inRate', 'outRate'] as const) {
       const values = new Map<string, number>();
       for (const { address, role, figures } of rows) {
@@ -94,6 +92,12 @@ export class BrokerMonitor {
       }
       this.histories[rate].add(at, values);
     }
+  }
+
+  private noteMissed(rows: readonly BrokerRow[], at: number): void {
+    for (const [address, atMs] of this.missedAtMs) if (at - atMs >= HISTORY_MS) this.missedAtMs.delete(address);
+    if (rows.some(({ figures }) => figures !== undefined))
+      for (const { address, failure } of rows) if (failure !== undefined && failure !== departed) this.missedAtMs.set(address, at);
   }
 
   /** The name server's record has no slaves, and Apache's keeps none, so the brokers that this view saw within the last hour count too. */
