@@ -1,6 +1,7 @@
 // The key of a message is stored only if the message is consumed, and a message fails only in a call of its own or by an outcome that clearly
 // refers to it. A message that merely shared a failed call goes back to the consumer, which delivers it again without counting an attempt.
 import { attemptOf, type ReceivedMessage } from 'rocketmq-core/client';
+import { young } from 'rocketmq-core/internal';
 import { errorText, HandlerTimeoutError } from '../errors.js';
 import type { BatchWork, KeyState } from '../idempotency/batch-store.js';
 import type { IdempotencyEntry } from '../idempotency/idempotency-store.js';
@@ -10,7 +11,6 @@ import type { EndpointCall } from '../listener/listener-endpoint.js';
 import { Ack, isOutcome, Retry, type Outcome } from '../listener/outcome.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { batchOutcomes, resultOf, type CallResult } from '../pipeline/call-result.js';
-import { young } from '../young.js';
 import { type CallSignal, signalOf } from './call-signal.js';
 import type { DeliveryResult } from './delivery-result.js';
 

@@ -1,5 +1,6 @@
 import { Logger } from '@nestjs/common';
 import { attemptOf, expectsReply, isOperationFailed, type ConsumeResult, type ReceivedMessage } from 'rocketmq-core/client';
+import { young } from 'rocketmq-core/internal';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { asError, errorText } from '../errors.js';
 import { ApparentFailures } from '../listener/apparent-failure.js';
@@ -9,12 +10,11 @@ import { Ack, isLeaseWait, isOutcome, type Outcome, outcomeIn, Retry } from '../
 import { decideFailure, outageIn } from '../listener/retry-policy.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { batchOutcomes, resultOf, type CallResult, type ReturnedResult, type ThrownResult } from '../pipeline/call-result.js';
-import { young } from '../young.js';
 import type { DeliveryResult } from './delivery-result.js';
 import { failureHint } from './failure-hint.js';
 import { FailureLog, type Consequence } from './failure-log.js';
 import { shownError, withQueryCause } from '../query-errors.js';
-import { logStack } from '../log-text.js';
+import { logStack } from '../log-stack.js';
 
 const endOf = { ack: 'returned Ack', retry: 'returned Retry', reject: 'returned Reject' } as const;
 

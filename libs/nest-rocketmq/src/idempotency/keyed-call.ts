@@ -1,9 +1,9 @@
 import { attemptOf } from 'rocketmq-core/client';
+import { young } from 'rocketmq-core/internal';
 import { isOutcome } from '../listener/outcome.js';
 import type { CallTransaction } from '../listener/call-state.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { resultOf, type ReturnedResult } from '../pipeline/call-result.js';
-import { young } from '../young.js';
 
 /** The call has ended without handling its message. As an error it makes the store release the key, and roll back its transaction. */
 export class NotHandled extends Error {

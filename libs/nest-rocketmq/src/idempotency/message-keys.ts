@@ -1,11 +1,11 @@
 import { hostname } from 'node:os';
 import { InvalidInput, type ReceivedMessage } from 'rocketmq-core/client';
+import { young } from 'rocketmq-core/internal';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { warnUnlessSilenced } from '../heuristic-warnings.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
 import { outboxAliasOf } from '../listener/message-ids.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
-import { young } from '../young.js';
 import { fingerprintOf } from './fingerprint.js';
 import type { IdempotencyEntry } from './idempotency-store.js';
 import type { IdempotentOptions } from './idempotent-options.js';

@@ -1,12 +1,12 @@
 // Decides how a call has ended, from its record alone. An outcome counts where it was returned, emitted or thrown, and an error is blamed on a
 // guard or a pipe only if the record shows that it came from one.
 import { inspect } from 'node:util';
+import { young } from 'rocketmq-core/internal';
 import { DecodeError, HandlerTimeoutError } from '../errors.js';
 import type { CallRecord } from '../listener/call-state.js';
 import { withClonesRestored } from '../listener/cloned-refusal.js';
 import type { DeliveryEnd } from '../listener/outcome-table.js';
 import { Ack, exceptionOf, isOutcome, isRefusal, isThrownRefusal, outcomeIn, withOutcomes, type Outcome } from '../listener/outcome.js';
-import { young } from '../young.js';
 
 interface Returned {
   /** What has left the pipeline, and becomes the reply to a request. */

@@ -1,5 +1,5 @@
 import type { Clock } from 'rocketmq-core/client';
-import { HighChurnSet } from '../high-churn.js';
+import { HighChurnSet } from 'rocketmq-core/internal';
 import type { ListenerShare } from './conflict-limiter.js';
 import { causeText, DatabaseUnavailableError, isOutage, markNoSession } from '../supervision/driver-errors.js';
 import type { TransactionSlots } from './transaction-slots.js';

@@ -1,4 +1,4 @@
-import { HighChurnMap, HighChurnSet } from '../high-churn.js';
+import { HighChurnMap, HighChurnSet } from 'rocketmq-core/internal';
 import type { ListenerShare } from './conflict-limiter.js';
 
 type Admit = () => void;

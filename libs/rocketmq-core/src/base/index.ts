@@ -29,6 +29,7 @@ export {
   type OperationReason,
   withoutPasswords,
 } from './errors.js';
+export { HighChurnMap, HighChurnSet } from './high-churn.js';
 export { INT32_MAX, readInt32, readInt64, SAFE_MAX, SAFE_MIN, saturate, writeInt32, writeInt64 } from './int64.js';
 export { nearestName } from './nearest-name.js';
 export { deferred, isPromise, type Deferred } from './promises.js';

@@ -73,7 +73,7 @@ export class BrokerMonitor {
     const series = { at: inRate.at, inRate: inRate.valuesOf(address), outRate: outRate.valuesOf(address) };
     // The chart of one broker has a gap instead, and so has a sum without any figures.
     if (address !== ALL || this.missedAtMs.size === 0) return series;
-    const message = 'the sums leave out this broker for the times at which it gave no figures';
+    const message = 'the sums leave out this broker for the times at which it gave no statistics';
     return { ...series, problems: Array.from(this.missedAtMs.keys(), (source) => ({ source, code: 'assumed', message })) };
   }
 

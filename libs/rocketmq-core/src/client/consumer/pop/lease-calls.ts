@@ -1,4 +1,4 @@
-import { messageOf } from '../../../base/index.js';
+import { HighChurnMap, messageOf } from '../../../base/index.js';
 import {
   ackBits,
   type BatchAck,
@@ -14,7 +14,6 @@ import {
 } from '../../../protocol/index.js';
 import { type Clock, type Logger, sleep } from '../../../runtime/index.js';
 import { isCallRefused } from '../../errors.js';
-import { HighChurnMap } from '../../high-churn-map.js';
 import type { BrokerCalls } from '../../instance/calls.js';
 import { needMaster } from '../../instance/find-master.js';
 import type { RouteFinder } from '../../instance/route-finder.js';

@@ -1,5 +1,5 @@
+import { HighChurnMap } from '../../../../base/index.js';
 import type { Clock } from '../../../../runtime/index.js';
-import { HighChurnMap } from '../../../high-churn-map.js';
 import type { OrderedBacklog } from './ordered-backlog.js';
 import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 

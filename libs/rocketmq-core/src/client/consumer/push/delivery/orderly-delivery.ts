@@ -1,8 +1,7 @@
-import { OperationFailed } from '../../../../base/index.js';
+import { HighChurnMap, OperationFailed } from '../../../../base/index.js';
 import type { MessageQueue } from '../../../../protocol/index.js';
 import { countdown, waitAtMost } from '../../../../runtime/index.js';
 import type { UnblockResult } from '../../../application-problems.js';
-import { HighChurnMap } from '../../../high-churn-map.js';
 import { within } from '../../../instance/deadline.js';
 import { queueKey, queueText } from '../../../message-queues.js';
 import { hungCall } from '../../../problems/obstacles.js';

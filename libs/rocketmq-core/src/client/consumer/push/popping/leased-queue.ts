@@ -1,5 +1,5 @@
+import { HighChurnMap } from '../../../../base/index.js';
 import type { MessageExt, MessageQueue } from '../../../../protocol/index.js';
-import { HighChurnMap } from '../../../high-churn-map.js';
 import type { Lease } from '../../pop/lease-calls.js';
 import type { DeliveryShare } from '../delivery/delivery-shares.js';
 import type { CachedMessage, DeliveryQueue } from '../delivery/process-queue.js';

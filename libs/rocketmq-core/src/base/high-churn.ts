@@ -2,11 +2,11 @@
 //
 // A Map replaces its internal table after some additions and deletions, and each former table keeps its entries and points to its successor. Once
 // one table is in V8's old generation, all later entries therefore survive until a full garbage collection. A copy of the Map breaks that chain.
-// The array of the core's PendingTable avoids the same trap, but it needs numeric keys and keeps no order.
+// The array of PendingTable avoids the same trap, but it needs numeric keys and keeps no order.
 
 const DELETIONS_BEFORE_COPY_MIN = 16;
 
-/** Keeps the order of insertion. Unlike a Map, it must not be changed during an iteration. */
+/** Keeps the order of insertion. After a deletion, an iteration that has begun earlier may still return deleted entries, and may miss new ones. */
 export class HighChurnMap<Key, Value> {
   private entries = new Map<Key, Value>();
   private deletions = 0;
@@ -41,7 +41,7 @@ export class HighChurnMap<Key, Value> {
     return this.entries.entries();
   }
 
-  values(): IterableIterator<Value> {
+  values(): MapIterator<Value> {
     return this.entries.values();
   }
 }
