@@ -36,6 +36,10 @@ class Lease {
     private readonly isByHand: boolean,
   ) {}
 
+  get isInTransaction(): boolean {
+    return this.current !== undefined;
+  }
+
   note(changes: readonly Statement[]): void {
     this.mayBeReadOnly ||= changes.some(isReadOnly);
     if (changes.length > 0) this.current = undefined;
@@ -72,8 +76,11 @@ export function watchConnectionStatements(given: unknown, watch: TransactionWatc
   for (const name of (['query', 'execute', 'prepare'] as const).filter((method) => hasMethods(connection, method))) {
     const own = Object.hasOwn(connection, name) ? connection[name] : undefined;
     overrideShared(connection, name, function (this: unknown, ...args) {
-      const changes = noteStatements(watch, dialect, textOf(args[0]));
-      if (this === connection) lease.note(changes);
+      // The module begins each of its transactions with a list of statements, which is costly to read and concerns no watched transaction.
+      if (watch.isActive || lease.isInTransaction) {
+        const changes = noteStatements(watch, dialect, textOf(args[0]));
+        if (this === connection) lease.note(changes);
+      }
       // Each call looks the method up again, because tracing libraries patch the prototype.
       return Reflect.apply(own ?? (Object.getPrototypeOf(connection) as Connection)[name], this, args);
     });
