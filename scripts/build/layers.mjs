@@ -62,11 +62,11 @@ function loadedBy(id, graph) {
 
 /**
  * Makes one file of the modules that the same entry points need, so that no entry point loads the optional peers of another. Those modules of
- * the first entry point that need no package but the client share one file, because they would otherwise form ten small ones.
+ * the first entry point that need no package but the core share one file, because they would otherwise form ten small ones.
  */
 export function joinEntries(project, separateFiles) {
   const entries = [...exportedBy(project), ...separateFiles.map((name) => resolve(project, 'dist', name))];
-  const isPlain = (id) => (id.endsWith('.js') ? isAbsolute(id) : id.startsWith('node:') || id === 'rocketmq-core/client');
+  const isPlain = (id) => (id.endsWith('.js') ? isAbsolute(id) : id.startsWith('node:') || /^rocketmq-core\/(client|internal)$/.test(id));
   const name = (id, graph) => (loadedBy(entries[0], graph).has(id) && [...loadedBy(id, graph)].every(isPlain) ? 'plain' : undefined);
   return replaceModules(project, entries, {
     chunkFileNames: 'src/shared-[hash].js',

@@ -14,7 +14,7 @@ import type { DeliveryResult } from './delivery-result.js';
 import { failureHint } from './failure-hint.js';
 import { FailureLog, type Consequence } from './failure-log.js';
 import { shownError, withQueryCause } from '../query-errors.js';
-import { logStack } from '../log-stack.js';
+import { logStack } from '../log-text.js';
 
 const endOf = { ack: 'returned Ack', retry: 'returned Retry', reject: 'returned Reject' } as const;
 

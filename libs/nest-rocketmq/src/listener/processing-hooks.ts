@@ -1,9 +1,9 @@
 import { Logger } from '@nestjs/common';
 import type { ModulesContainer } from '@nestjs/core';
-import { oneLine } from 'rocketmq-core/internal';
 import { ROCKETMQ_TRANSPORT } from '../rocketmq.tokens.js';
 import { ObserveTraces } from './observe-traces.js';
 import type { RocketMQContext } from './rocketmq.context.js';
+import { logText } from '../log-text.js';
 
 type StartHook = (transportId: symbol, context: RocketMQContext, done: () => Promise<void>) => void;
 type EndHook = (transportId: symbol, context: RocketMQContext) => void;
@@ -55,7 +55,7 @@ export class HookRunner {
           else await this.closeTrace(key, hooks, call, ended);
         } catch (error) {
           // The start hook may not await this callback, so an error would be an unhandled rejection.
-          new Logger('Server').error(`the onProcessingEnd hook failed: ${oneLine(String(error))}`);
+          new Logger('Server').error(`the onProcessingEnd hook failed: ${logText(String(error))}`);
         }
       };
       const runOnce = (key?: string) => (finished ??= runToEnd(key));

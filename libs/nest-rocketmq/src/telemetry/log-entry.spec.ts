@@ -44,6 +44,11 @@ describe('writeEntry', () => {
     expect(lines).toEqual([expect.stringContaining(escaped), `Error: ${escaped}`, '    at bill']);
   });
 
+  it('keeps the tabs and the marks of the writing direction in the text of an error', () => {
+    const text = 'SELECT\t1 \u200Fשלום\u200E';
+    expect(written(new ConsoleLogger({ colors: false }), { ...entry, text }).join('')).toContain(text);
+  });
+
   it('prints the fields behind the text, and the stack on lines of its own', () => {
     const lines = written(new ConsoleLogger({ colors: false }));
     expect(lines).toHaveLength(1);

@@ -1,7 +1,6 @@
 import { inspect } from 'node:util';
 import { ConsoleLogger, Logger } from '@nestjs/common';
-import { oneLine } from 'rocketmq-core/internal';
-import { logStack } from '../log-stack.js';
+import { logStack, logText } from '../log-text.js';
 
 type LogLevel = 'debug' | 'log' | 'warn' | 'error';
 
@@ -76,6 +75,6 @@ function loggerArguments(entry: LogEntry, format: LogFormat): readonly unknown[]
 export function writeEntry(entry: LogEntry, format: LogFormat = 'nest'): void {
   const fields = Object.fromEntries(Object.entries(entry.fields).filter(([, value]) => value !== undefined));
   if (typeof fields.stack === 'string') fields.stack = logStack(fields.stack);
-  const [message, ...more] = loggerArguments({ ...entry, text: oneLine(entry.text), fields }, format);
+  const [message, ...more] = loggerArguments({ ...entry, text: logText(entry.text), fields }, format);
   new Logger(entry.context)[entry.level](message, ...more);
 }

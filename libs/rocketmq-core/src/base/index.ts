@@ -34,6 +34,6 @@ export { INT32_MAX, readInt32, readInt64, SAFE_MAX, SAFE_MIN, saturate, writeInt
 export { nearestName } from './nearest-name.js';
 export { deferred, isPromise, type Deferred } from './promises.js';
 export { KIB, MIB, PAGE_SIZE, sizeOf, smallFileSizes } from './sizes.js';
-export { oneLine } from './one-line.js';
+export { escapeCharacters, oneLine } from './one-line.js';
 export { byteEqual, byteOutside, bytesBefore, Words } from './words.js';
 export { young } from './young.js';

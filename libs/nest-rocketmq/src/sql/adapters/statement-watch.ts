@@ -76,9 +76,11 @@ export function watchConnectionStatements(given: unknown, watch: TransactionWatc
   for (const name of (['query', 'execute', 'prepare'] as const).filter((method) => hasMethods(connection, method))) {
     const own = Object.hasOwn(connection, name) ? connection[name] : undefined;
     overrideShared(connection, name, function (this: unknown, ...args) {
-      // The module begins each of its transactions with a list of statements, which is costly to read and concerns no watched transaction.
-      if (watch.isActive || lease.isInTransaction) {
-        const changes = noteStatements(watch, dialect, textOf(args[0]));
+      const text = textOf(args[0]);
+      // The module begins each of its transactions with a list of statements, which is costly to parse. While the watch is not active, a statement
+      // matters only if it can end a transaction that was begun by hand, or make a later one read-only.
+      if (watch.isActive || lease.isInTransaction || /READ[\s_]+ONLY/i.test(text)) {
+        const changes = noteStatements(watch, dialect, text);
         if (this === connection) lease.note(changes);
       }
       // Each call looks the method up again, because tracing libraries patch the prototype.

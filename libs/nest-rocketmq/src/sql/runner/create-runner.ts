@@ -1,12 +1,12 @@
 import { Logger } from '@nestjs/common';
 import { InvalidInput, switchOption, parseSwitch } from 'rocketmq-core/client';
-import { oneLine } from 'rocketmq-core/internal';
 import { distinctWarnings, listenerWarnings } from '../../listener/listener-warnings.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import { causeText, mayBeIdleTimeout } from '../../supervision/driver-errors.js';
 import type { RunnerOptions } from './runner-options.js';
 import { TransactionRunner } from './transaction-runner.js';
 import { SUPPORTED_LIBRARIES, UNGUARDED } from '../base/interception.js';
+import { logText } from '../../log-text.js';
 
 const BYPASS = 'ran a statement on a second connection while its transaction was open, so a rollback will not undo that statement';
 const BYPASS_REMEDY = {
@@ -51,7 +51,7 @@ export function createRunner<Tx>(owner: Owner, adapter: DatabaseAdapter<Tx>, opt
     onFailure: (cause) => (mayBeIdleTimeout(cause) ? warnOnce(lostConnection(adapter.dialect)) : undefined),
     onBypass: () => warnOnce(`${BYPASS}. Set ${remedy}, or ${BYPASS_REMEDY[owner]}`),
     onMissingTransaction: () => warnOnce(joinTransactions ? NO_TRANSACTION : `${NO_TRANSACTION} with ${remedy}`),
-    onError: (text, error) => new Logger(owner).error(`${text}: ${oneLine(causeText(error))}`),
+    onError: (text, error) => new Logger(owner).error(`${text}: ${logText(causeText(error))}`),
   });
 }
 

@@ -74,7 +74,7 @@ export function sendsOnConnections(world: World): void {
   });
 
   it('logs no warning in a session that is read-only by default, but warns again once its connection has returned to the pool', async () => {
-    const { template, warnings } = await start();
+    const { database, template, warnings } = await start();
     const sendIn = async (run: Run) => {
       for (const text of ['BEGIN', 'SELECT 1']) await run(text);
       await template.send(world.topic, 1);
@@ -87,6 +87,12 @@ export function sendsOnConnections(world: World): void {
     await world.library.ordinary.session(async (run) => {
       await run(readOnly);
       await sendIn(run);
+      await sendIn(run);
+      await run(writable);
+    });
+    // A callback of the driver can run in the context of an unrelated transaction of the module.
+    await world.library.ordinary.session(async (run) => {
+      await database.transaction(() => run(readOnly));
       await sendIn(run);
       await run(writable);
     });
