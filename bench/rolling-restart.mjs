@@ -8,7 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { root } from './kit/contestants.mjs';
 import { freePorts, launch } from './kit/processes.mjs';
-import { hardware, median, table } from './kit/report.mjs';
+import { hardware, median, table, whole } from './kit/report.mjs';
 import { save } from './results.mjs';
 import { labelled } from './kit/labels.mjs';
 
@@ -101,7 +101,7 @@ function rowOf(kind, role, restarts) {
   const [sent, failed] = ['sent', 'failed'].map((field) => restarts.reduce((sum, one) => sum + one[field], 0));
   const isMet = failed === 0 && Math.max(...pausesMs) <= GOAL_MS;
   if (kind === 'stop' && !isMet) process.exitCode = 1;
-  const figures = [restarts.length, sent, failed, median(pausesMs), Math.max(...pausesMs)].map((value) => value.toFixed(0));
+  const figures = [restarts.length, sent, failed, median(pausesMs), Math.max(...pausesMs)].map(whole);
   return [signals[kind], role, ...figures, kind === 'stop' ? `≤ ${GOAL_MS}: ${isMet ? 'met' : 'missed'}` : ''];
 }
 
