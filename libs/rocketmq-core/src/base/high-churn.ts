@@ -41,7 +41,7 @@ export class HighChurnMap<Key, Value> {
     return this.entries.entries();
   }
 
-  values(): MapIterator<Value> {
+  values(): IterableIterator<Value> {
     return this.entries.values();
   }
 }

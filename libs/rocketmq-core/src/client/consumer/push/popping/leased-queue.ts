@@ -63,7 +63,8 @@ export class LeasedQueue implements DeliveryQueue {
   }
 
   get first(): LeasedMessage | undefined {
-    return this.held.values().next().value;
+    const [first] = this.held.values();
+    return first;
   }
 
   /** Looks at the deadline itself: after a listener has blocked the process, the next call would begin before any timer fires. */
