@@ -39,6 +39,8 @@ async function machineIn(home, env) {
     HOME: home,
     IMAGE: join(home, 'image'),
     PATH: [join(home, 'bin'), env.PATH].join(delimiter),
+    // `npm ci` and `npm install` keep separate lists of versions in the cache, so the former may not know a version that the latter has locked.
+    npm_config_prefer_offline: 'false',
     npm_config_prefix: home,
     npm_config_userconfig: env.npm_config_userconfig ?? join(homedir(), '.npmrc'),
     npm_config_cache: (await run('npm', ['config', 'get', 'cache'])).trim(),

@@ -1,5 +1,5 @@
 // For the other packages of this project. Any release may change these names.
-export { escapeCharacters, HighChurnMap, HighChurnSet, messageOf, smallFileSizes, young } from '../base/index.js';
+export { messageOf, smallFileSizes } from '../base/index.js';
 export { DLQ_PREFIX, isRetryTopic, RETRY_PREFIX, TRACE_TOPIC } from '../protocol/index.js';
 export { createSystemNetwork, type Network } from '../remoting/index.js';
 export {
