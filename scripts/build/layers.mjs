@@ -66,7 +66,7 @@ function loadedBy(id, graph) {
  */
 export function joinEntries(project, separateFiles) {
   const entries = [...exportedBy(project), ...separateFiles.map((name) => resolve(project, 'dist', name))];
-  const isPlain = (id) => (id.endsWith('.js') ? isAbsolute(id) : id.startsWith('node:') || /^rocketmq-core\/(client|internal)$/.test(id));
+  const isPlain = (id) => (id.endsWith('.js') ? isAbsolute(id) : id.startsWith('node:') || /^rocketmq-core\/(client|base)$/.test(id));
   const name = (id, graph) => (loadedBy(entries[0], graph).has(id) && [...loadedBy(id, graph)].every(isPlain) ? 'plain' : undefined);
   return replaceModules(project, entries, {
     chunkFileNames: 'src/shared-[hash].js',

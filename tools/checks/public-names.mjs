@@ -4,7 +4,7 @@ import { manifest } from '../../scripts/build/tree.mjs';
 
 const PACKAGES = ['libs/rocketmq-core', 'libs/nest-rocketmq', 'libs/rocketmq-grpc', 'libs/rocketmq-server', 'apps/console'];
 /** Only the packages of this project use these entry points. */
-const PRIVATE = ['./internal', './launch', './gateway'];
+const PRIVATE = ['./internal', './base', './launch', './gateway'];
 
 /** The entry points of a checkout, each with the name that a program imports, its built declarations and its source. */
 export function publicEntries(root) {

@@ -1,6 +1,6 @@
 import { Logger } from '@nestjs/common';
+import { young } from 'rocketmq-core/base';
 import { attemptOf, expectsReply, isOperationFailed, type ConsumeResult, type ReceivedMessage } from 'rocketmq-core/client';
-import { young } from 'rocketmq-core/internal';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { asError, errorText } from '../errors.js';
 import { ApparentFailures } from '../listener/apparent-failure.js';

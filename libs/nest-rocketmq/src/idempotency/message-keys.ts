@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
+import { young } from 'rocketmq-core/base';
 import { InvalidInput, type ReceivedMessage } from 'rocketmq-core/client';
-import { young } from 'rocketmq-core/internal';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { warnUnlessSilenced } from '../heuristic-warnings.js';
 import type { ListenerSettings } from '../listener/listener-options.js';

@@ -1,5 +1,5 @@
+import { HighChurnMap } from 'rocketmq-core/base';
 import type { Clock } from 'rocketmq-core/client';
-import { HighChurnMap } from 'rocketmq-core/internal';
 import type { CallState } from './call-state.js';
 import type { EndpointCall, Stall, StallRule } from './listener-endpoint.js';
 

@@ -1,5 +1,5 @@
+import { HighChurnSet } from 'rocketmq-core/base';
 import type { Clock } from 'rocketmq-core/client';
-import { HighChurnSet } from 'rocketmq-core/internal';
 import type { ListenerShare } from './conflict-limiter.js';
 import { causeText, DatabaseUnavailableError, isOutage, markNoSession } from '../supervision/driver-errors.js';
 import type { TransactionSlots } from './transaction-slots.js';

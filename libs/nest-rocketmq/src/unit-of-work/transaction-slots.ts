@@ -1,4 +1,4 @@
-import { HighChurnMap, HighChurnSet } from 'rocketmq-core/internal';
+import { HighChurnMap, HighChurnSet } from 'rocketmq-core/base';
 import type { ListenerShare } from './conflict-limiter.js';
 
 type Admit = () => void;

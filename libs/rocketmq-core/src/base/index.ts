@@ -1,3 +1,4 @@
+// The Nest package imports this layer as `rocketmq-core/base`, which loads no server. Any release may change these names.
 export { assert, AssertionFailed, unreachable } from './assert.js';
 export { ByteReader, ByteWriter, OutOfBytes } from './bytes.js';
 export {

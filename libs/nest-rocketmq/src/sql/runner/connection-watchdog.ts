@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
+import { HighChurnSet } from 'rocketmq-core/base';
 import type { Clock, Timer } from 'rocketmq-core/client';
-import { HighChurnSet } from 'rocketmq-core/internal';
 import { isOutage, isReadOnly } from '../../supervision/driver-errors.js';
 import { untraced } from '../../telemetry/untraced.js';
 import { within } from '../../within.js';

@@ -1,5 +1,5 @@
+import { HighChurnSet } from 'rocketmq-core/base';
 import type { Clock, Timer } from 'rocketmq-core/client';
-import { HighChurnSet } from 'rocketmq-core/internal';
 import { DatabaseUnavailableError } from '../../supervision/driver-errors.js';
 import { SLOW_WAIT_MS } from '../../unit-of-work/connection-waits.js';
 import type { TransactionSlots } from '../../unit-of-work/transaction-slots.js';

@@ -1,5 +1,5 @@
+import { HighChurnSet } from 'rocketmq-core/base';
 import { InvalidInput, sleep, SystemClock, type Clock, type Timer } from 'rocketmq-core/client';
-import { HighChurnSet } from 'rocketmq-core/internal';
 import { TransactionEndedError } from '../../errors.js';
 import { ConnectionWaits } from '../../unit-of-work/connection-waits.js';
 import type { DatabaseAdapter, Query } from '../base/database-adapter.js';
