@@ -101,8 +101,8 @@ function rowOf(kind, role, restarts) {
   const [sent, failed] = ['sent', 'failed'].map((field) => restarts.reduce((sum, one) => sum + one[field], 0));
   const isMet = failed === 0 && Math.max(...pausesMs) <= GOAL_MS;
   if (kind === 'stop' && !isMet) process.exitCode = 1;
-  const figures = [restarts.length, sent, failed, median(pausesMs), Math.max(...pausesMs)].map(whole);
-  return [signals[kind], role, ...figures, kind === 'stop' ? `≤ ${GOAL_MS}: ${isMet ? 'met' : 'missed'}` : ''];
+  const cells = [restarts.length, sent, failed, median(pausesMs), Math.max(...pausesMs)].map(whole);
+  return [signals[kind], role, ...cells, kind === 'stop' ? `≤ ${GOAL_MS}: ${isMet ? 'met' : 'missed'}` : ''];
 }
 
 async function measure(kind) {

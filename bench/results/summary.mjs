@@ -26,7 +26,6 @@ const headlines = [
   ['Remoting: sends/s', 'higher', servers('Sends/s, ASYNC_FLUSH')],
   ['Remoting: server CPU µs per send', 'lower', servers('… server CPU µs for a send')],
   ['Remoting: messages/s from a dense backlog', 'higher', reads('Backlog to a push consumer, messages/s')],
-  // Of all the measured backlogs, this one has the lowest ratio to Apache.
   ['Remoting: messages/s from a scattered backlog', 'higher', reads('One message in ten, messages/s')],
   ['Remoting: median ms from send to listener', 'lower', servers('From send to listener, p50 ms')],
   ['gRPC: messages/s', 'higher', grpc('messages a second')],
