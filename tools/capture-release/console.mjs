@@ -8,9 +8,9 @@ import { coreOf, load } from './programs.mjs';
 /** Lets the cluster finish what the last call began, so that the next answer has all its fields. */
 const PAUSE_MS = 300;
 
-/** `rocketmq console` only starts the other program, and `rocketmq dev` a cluster. */
+/** `rocketmq console` only starts the other program, and `rocketmq dev` and `rocketmq serve` start servers. */
 function assertAllCalled({ commands }, { inputs }) {
-  const called = new Set(['console', 'dev', ...calls.map(([{ line, route }]) => route ?? line.split(' ')[1])]);
+  const called = new Set(['console', 'dev', 'serve', ...calls.map(([{ line, route }]) => route ?? line.split(' ')[1])]);
   const missing = [...Object.keys(commands), ...Object.keys(inputs)].filter((name) => !called.has(name));
   if (missing.length > 0) throw new Error(`console-calls.mjs has no call of ${missing.join(', ')}`);
 }

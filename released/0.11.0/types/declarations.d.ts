@@ -47,6 +47,7 @@ export interface AccessOptions {
   readonly inBody?: (body: Buffer | undefined) => NamedResources;
   readonly mayNameNone?: true;
   readonly mayNamePopRetry?: true;
+  readonly isOpenToConsumers?: true;
 }
 export interface AccessRule {
   readonly actions: readonly RequestAction[];
@@ -54,6 +55,7 @@ export interface AccessRule {
   readonly inBody: AccessOptions['inBody'];
   readonly mayNameNone: boolean;
   readonly mayNamePopRetry?: boolean;
+  readonly isOpenToConsumers?: boolean;
 }
 export declare const Ack: Outcome;
 export declare const AckLiteMessage: CheckedCommand<{}, {}>;
@@ -400,6 +402,32 @@ export interface ArrivedMessage {
 }
 export type AsyncOptions<Defaults = unknown> = ConfigurableModuleAsyncOptions<RocketMQModuleOptions & Defaults> & RocketMQModuleExtras;
 export type AttributeValue = string | number | string[];
+export type AuditLimit = 'retention' | 'key-lifetime' | 'group-start';
+export interface AuditOptions {
+  readonly since: Date;
+  readonly until?: Date;
+  readonly limit?: number;
+  readonly signal?: AbortSignal;
+  readonly onProgress?: (progress: { readonly checked: number }) => void;
+}
+export interface AuditReport {
+  readonly group: string;
+  readonly listeners: readonly string[];
+  readonly since: Date;
+  readonly until: Date;
+  readonly limitedBy: AuditLimit | undefined;
+  readonly complete: boolean;
+  readonly failures: readonly string[];
+  readonly checked: number;
+  readonly handled: number;
+  readonly waiting: number;
+  readonly retrying: number;
+  readonly dead: number;
+  readonly exempt: number;
+  readonly undecided: number;
+  readonly missingCount: number;
+  readonly missing: readonly MissingMessage[];
+}
 export declare const AuthCreateAcl: CheckedCommand<
   {
     readonly subject: {
@@ -869,6 +897,7 @@ export interface BrokerFigures {
   readonly commitLogBytes: number;
   readonly dispatchBehindBytes: number;
   readonly earliestMessageAt: number | undefined;
+  readonly refusal?: string;
   readonly all: ReadonlyMap<string, string>;
 }
 export type BrokerHealth =
@@ -1769,7 +1798,7 @@ export interface ClusterPlan extends PlanContent {
   toTable(): string;
   toImportFile(user?: string): string;
 }
-export interface ClusterResult<T> {
+export interface ClusterResult<T> extends WithNotices {
   readonly items: readonly T[];
   readonly failures: readonly BrokerFailure[];
 }
@@ -1824,6 +1853,8 @@ export declare class CommitLog {
   get memoryStart(): number;
   startAt(end: number): void;
   write(batch: Pick<AppendBatch, 'pieces' | 'bytesOf' | 'pageBytesOf' | 'end'>): void;
+  get hasFailedWrite(): boolean;
+  tryWrite(): string | undefined;
   eraseFailedWrite(): boolean;
   get needsPreparing(): boolean;
   prepareAhead(): void;
@@ -1959,6 +1990,7 @@ export interface ConsoleHandler {
 export interface ConsoleMountOptions {
   readonly path?: string;
   readonly guard?: Guard | readonly Guard[];
+  readonly metadata?: Readonly<Record<string | symbol, unknown>>;
   readonly imports?: ModuleMetadata['imports'];
 }
 export interface ConsoleOptions {
@@ -3106,7 +3138,7 @@ export interface DeadLetterStatus {
 }
 export declare class DeadLetters {
   protected constructor();
-  list(groups?: readonly string[], limits?: AdminCallLimits): Promise<readonly DeadLetterCount[]>;
+  list(groups?: readonly string[], limits?: AdminCallLimits): Promise<readonly DeadLetterCount[] & WithNotices>;
   counts({
     groups,
     ...limits
@@ -3372,6 +3404,7 @@ export interface DeliveryReport {
   readonly end: DeliveryEnd;
   readonly requestEnd?: RequestEnd | undefined;
   readonly fate: Fate;
+  readonly isFateAssumed?: true | undefined;
   readonly error: Error | undefined;
   readonly durationMs: number;
 }
@@ -4996,6 +5029,7 @@ export declare class GroupLimits {
   constructor(group: string, groups: () => GroupConfigs, clock: Clock);
   at(address: string): Promise<number>;
   recent(address: string | undefined): number | undefined;
+  expire(): boolean;
   hasRetries(address: string): Promise<boolean>;
 }
 export declare const GroupList: Body<
@@ -5101,7 +5135,7 @@ export declare class GroupRunner {
   get startsAutomatically(): boolean;
   join(endpoints: readonly ListenerEndpoint[]): void;
   leave(endpoint: ListenerEndpoint): void;
-  start(): Promise<void>;
+  start(turn?: StartTurn): Promise<void>;
   restart(): Promise<void>;
   startAgain(): Promise<void>;
   stop(): Promise<void>;
@@ -5344,6 +5378,7 @@ export type IndexQuery = HeaderOf<(typeof QueryMessage)['request']>;
 export type IndexType = 'unique' | 'key' | 'tag' | 'root';
 export interface Indexed {
   readonly records: readonly MessageExt[];
+  readonly notices: readonly ResultNotice[];
   readonly completeSince: number;
 }
 export declare class InheritedLocks {
@@ -5611,11 +5646,12 @@ export interface KeyMove {
   readonly warning: string;
   readonly breaksOrder: boolean;
 }
-export interface KeyQuery extends AdminCallLimits, StorePeriod {
+export interface KeyQuery extends LookupOptions, StorePeriod {
   readonly limit?: number | undefined;
 }
 export interface KeyQueryResult {
   readonly records: readonly Buffer[];
+  readonly isTruncated: boolean;
   readonly indexLastUpdateTimestamp: number;
   readonly indexLastUpdatePhysicalOffset: number;
   readonly completeSince?: number | undefined;
@@ -5627,6 +5663,7 @@ export interface KeyQuery_2 {
   readonly maxNum: number;
   readonly beginMs: number;
   readonly endMs: number;
+  readonly isVisible?: ((record: Buffer) => boolean) | undefined;
 }
 export interface Keys {
   readonly accessKey: string;
@@ -5646,6 +5683,10 @@ export interface KnownProperty {
 }
 export declare const KnownProperty: Readonly<Record<(typeof known)[number][0], KnownProperty>>;
 export declare const LMQ_PREFIX = '%LMQ%';
+export declare const LOST_LINES_METRIC: {
+  readonly name: 'rocketmq_log_lost_lines_total';
+  readonly help: 'Log lines that could not be written.';
+};
 export interface Labelled {
   readonly tags: string | undefined;
   readonly keys: string | undefined;
@@ -6325,6 +6366,10 @@ export declare class LogSnapshot {
   read(from: number, sizeMax: number): Promise<Buffer>;
   release(): void;
 }
+export interface LogStream {
+  write(text: string, done?: (error?: Error | null) => void): unknown;
+  readonly writableLength?: number;
+}
 export interface Logged {
   readonly id: string;
   readonly topic: string;
@@ -6354,6 +6399,12 @@ export interface LoggedTransactionListener<T = unknown, A = unknown> {
 }
 export interface Logger {
   log(level: LogLevel, message: string, fields?: Readonly<Record<string, unknown>>): void;
+  readonly lostLines?:
+    | {
+        readonly count: number;
+        add(count: number): void;
+      }
+    | undefined;
 }
 export declare const LogicQueueMappingItem: Body<
   Fielded<{
@@ -6373,6 +6424,7 @@ export interface Login {
   readonly password: string;
   readonly address: string;
 }
+export interface LookupOptions extends AdminCallLimits {}
 export declare class Loop {
   constructor(options: LoopOptions);
   start(): void;
@@ -6448,6 +6500,7 @@ export interface MasterLink {
     readonly port: number;
   }>;
   drain?(): Promise<void>;
+  sendEagerly?(): void;
   stop(): Promise<void>;
   runtimeInfo(): HARuntimeInfo;
 }
@@ -6482,6 +6535,7 @@ export interface MemberReport {
   readonly failedTopics?: readonly string[];
   readonly lastFailure?: LastFailure;
   readonly problems?: readonly ApplicationProblem[];
+  readonly retryLimit?: number | 'group';
   readonly isOrderly: boolean;
 }
 export interface MemberSubscription {
@@ -6598,7 +6652,7 @@ export declare class MessageAdmin {
   byRoot(
     topic: string,
     rootId: string,
-    limits?: AdminCallLimits,
+    limits?: LookupOptions,
   ): Promise<
     ClusterResult<ReceivedMessage> & {
       readonly completeSince: number;
@@ -6609,14 +6663,21 @@ export declare class MessageAdmin {
     {
       topic,
       ...limits
-    }?: AdminCallLimits & {
+    }?: LookupOptions & {
       readonly topic?: string | undefined;
     },
   ): Promise<ClusterResult<ReceivedMessage>>;
   find(
     idOrKey: string,
     topics: readonly string[],
-    { limit, ...limits }?: AdminCallLimits & Pick<KeyQuery, 'limit'>,
+    {
+      limit,
+      withDelayed,
+      ...limits
+    }?: LookupOptions &
+      Pick<KeyQuery, 'limit'> & {
+        readonly withDelayed?: boolean;
+      },
   ): Promise<ClusterResult<ReceivedMessage>>;
   at(queue: MessageQueue, queueOffset: number, limits?: AdminCallLimits): Promise<ReceivedMessage | undefined>;
   read(
@@ -6626,7 +6687,7 @@ export declare class MessageAdmin {
       limit,
       group,
       ...limits
-    }?: AdminCallLimits & {
+    }?: LookupOptions & {
       readonly limit?: number | undefined;
       readonly group?: string | undefined;
     },
@@ -6634,7 +6695,7 @@ export declare class MessageAdmin {
     readonly messages: readonly ReceivedMessage[];
     readonly nextOffset: number;
   }>;
-  consumption(message: ReceivedMessage, limits?: AdminCallLimits): Promise<readonly MessageConsumption[]>;
+  consumption(message: ReceivedMessage, limits?: AdminCallLimits): Promise<readonly MessageConsumption[] & WithNotices>;
 }
 export declare const MessageAttempt: () => ParameterDecorator;
 export declare const MessageBody: () => ParameterDecorator;
@@ -7014,6 +7075,14 @@ export interface MigratedUser {
     readonly entries: readonly PolicyEntry[];
   }[];
 }
+export interface MissingMessage {
+  readonly messageId: string;
+  readonly keys: readonly string[];
+  readonly topic: string;
+  readonly tag: string | undefined;
+  readonly storedAt: Date;
+  readonly listener: string;
+}
 export declare class MissingTopicsError extends Error {
   readonly topics: readonly string[];
   readonly groups: readonly string[];
@@ -7151,6 +7220,7 @@ export type NextDelivery =
   | {
       readonly kind: 'retry';
       readonly afterMs: number;
+      readonly isAssumed?: true;
     }
   | {
       readonly kind: 'dead letter';
@@ -7159,6 +7229,7 @@ export type NextDelivery =
       readonly kind: 'dropped';
     };
 export type NextWork = number | 'busy';
+export type NoInfer_2<T> = [T][T extends unknown ? 0 : never];
 export declare class NoReply extends OperationFailed {
   readonly name = 'NoReply';
   readonly [kind] = 'no-reply';
@@ -7533,7 +7604,9 @@ export interface OptionsByType<Options> {
 }
 export type OptionsFor<Type extends TopicType, Options = MessageOptions> = 0 extends 1 & Type
   ? [options?: Options]
-  : OptionsByType<Options>[Type];
+  : unknown extends Type
+    ? UncheckedOptions<Type, Options>
+    : OptionsByType<Options>[Type];
 export declare class OrderConfAdmin {
   protected constructor();
   get(topic: string, limits?: AdminCallLimits): Promise<ReadonlyMap<string, number> | undefined>;
@@ -8394,6 +8467,7 @@ export declare const ProducerInfo_2: Body<
 export interface ProducerOptions {
   readonly group: string;
   readonly sendMsgTimeoutMs?: number;
+  readonly waitForBrokerMs?: number;
   readonly sendMsgMaxTimeoutPerRequestMs?: number;
   readonly retryTimesWhenSendFailed?: number;
   readonly retryResponseCodes?: readonly number[];
@@ -8425,7 +8499,7 @@ export interface ProducerParts {
   readonly clock: Clock;
 }
 export interface ProducerSettings extends Readonly<
-  Required<Omit<ProducerOptions, 'sendMsgMaxTimeoutPerRequestMs' | 'retryResponseCodes'>>
+  Required<Omit<ProducerOptions, 'sendMsgMaxTimeoutPerRequestMs' | 'retryResponseCodes' | 'isBuiltIn'>>
 > {
   readonly sendMsgMaxTimeoutPerRequestMs: number | undefined;
   readonly retryResponseCodes: ReadonlySet<number>;
@@ -9913,7 +9987,7 @@ export interface RedeliveryParts {
   readonly calls: Pick<BrokerCalls, 'sendBack' | 'ignoresReasons'>;
   readonly table: Pick<RouteTable, 'masterAddress'>;
   readonly versions: Pick<ReadonlyMap<string, number>, 'get'>;
-  readonly groupLimits: Pick<GroupLimits, 'at' | 'recent' | 'hasRetries'>;
+  readonly groupLimits: Pick<GroupLimits, 'at' | 'recent' | 'expire' | 'hasRetries'>;
   readonly sender: Pick<Sender, 'send'>;
   readonly logger: Logger;
 }
@@ -10442,6 +10516,7 @@ export interface Request<C extends Command> {
   readonly peer: Peer;
   readonly frame: Frame;
   user?: string | undefined;
+  subject?: Readonly<Record<string, unknown>> | 'unchanged' | undefined;
   hold(): void;
 }
 export type RequestAction = 'Pub' | 'Sub' | 'Create' | 'Update' | 'Delete' | 'Get' | 'List';
@@ -10629,7 +10704,7 @@ export interface RequestOptions extends SendOptions {
 export interface RequestPlan extends CallLimits {
   readonly roleOf?: RequestOptions['roleOf'];
   readonly topic: string;
-  readonly send: (properties: Properties_2, timeoutMs: number) => Promise<unknown>;
+  readonly send: (properties: Properties_2, timeoutMs: number, beforeRequest?: SendHints['beforeRequest']) => Promise<unknown>;
 }
 export declare class RequestPrinter {
   readonly bytes: Buffer<ArrayBuffer>;
@@ -10845,6 +10920,11 @@ export interface RestoreBackupOptions extends BackupOptions {
   readonly storePathRootDir: string;
 }
 export type Result<Reply> = Reply | Outcome;
+export interface ResultNotice {
+  readonly kind: 'denied' | 'truncated' | 'assumed' | 'stopped';
+  readonly source: string;
+  readonly message: string;
+}
 export declare const ResumeCheckHalfMessage: CheckedCommand<
   {
     readonly topic: {
@@ -10925,6 +11005,7 @@ export declare class RocketMQClient extends ClientProxy {
   close(): Promise<void>;
   on<E extends keyof RocketMQClientEvents>(event: E, listener: RocketMQClientEvents[E]): void;
   unwrap<T = ClientInstance>(): T;
+  send<TResult = any, TInput = any>(pattern: any, data: TInput): Observable<TResult>;
   emit<TResult = any, TInput = any>(pattern: any, data: TInput): Observable<TResult>;
   protected publish(packet: ReadPacket & Partial<PacketId>, callback: Answer): () => void;
   protected dispatchEvent<T = SendResult>(packet: ReadPacket): Promise<T>;
@@ -10967,6 +11048,7 @@ export interface RocketMQConnectionOptions extends WarningOptions {
   readonly defaults?: '0.6';
   readonly namesrvAddr?: string;
   readonly client?: Omit<ClientOptions, 'namesrvAddr'>;
+  readonly waitForBrokerMs?: number;
   readonly producer?: Partial<ProducerOptions>;
   readonly transactions?: Partial<Omit<TransactionProducerOptions, 'listeners'>>;
   readonly pull?: Partial<LitePullConsumerOptions>;
@@ -10997,8 +11079,8 @@ export interface RocketMQConnectionOptions extends WarningOptions {
 export interface RocketMQConsoleAsyncOptions extends ConsoleMountOptions, Pick<FactoryProvider<ConsoleOptions>, 'useFactory' | 'inject'> {}
 export declare class RocketMQConsoleModule implements NestModule, OnApplicationBootstrap, OnModuleDestroy {
   constructor(handler: ConsoleHandler, controller: Type, host: HttpAdapterHost);
-  static forRoot({ path, guard, imports, ...options }: RocketMQConsoleOptions): DynamicModule;
-  static forRootAsync({ path, guard, imports, inject, useFactory }: RocketMQConsoleAsyncOptions): DynamicModule;
+  static forRoot({ path, guard, metadata, imports, ...options }: RocketMQConsoleOptions): DynamicModule;
+  static forRootAsync({ path, guard, metadata, imports, inject, useFactory }: RocketMQConsoleAsyncOptions): DynamicModule;
   configure(): void;
   onApplicationBootstrap(): void;
   onModuleDestroy(): Promise<void>;
@@ -11192,6 +11274,7 @@ export declare class RocketMQListenerRegistry {
       readonly brokerNames?: readonly string[];
     },
   ): Promise<void>;
+  audit(name: string, options: AuditOptions): Promise<AuditReport>;
 }
 export declare class RocketMQMetrics<Registry> {
   constructor({ prometheus, register, lag, buckets }: RocketMQMetricsOptions<Registry>, measured: readonly Measured[]);
@@ -11237,13 +11320,13 @@ export declare class RocketMQOutbox<Tx> {
   add<In = unknown, Type extends TopicType = Undeclared>(
     transaction: Tx,
     destination: Destination<In, unknown, Type>,
-    payload: PayloadOrRecord<NoInfer<In>>,
+    payload: PayloadOrRecord<NoInfer_2<In>>,
     ...options: OptionsFor<Type, OutboxOptions>
   ): Promise<string>;
   addAll<In = unknown, Type extends TopicType = Undeclared>(
     transaction: Tx,
     destination: Destination<In, unknown, Type>,
-    payloads: readonly PayloadOrRecord<NoInfer<In>>[],
+    payloads: readonly PayloadOrRecord<NoInfer_2<In>>[],
     ...options: OptionsFor<Type, OutboxOptions>
   ): Promise<readonly string[]>;
   listFailed({ limit, after }?: { readonly limit?: number; readonly after?: string | undefined }): Promise<FailedOutboxPage>;
@@ -11305,34 +11388,34 @@ export declare class RocketMQTemplate {
   constructor(connection: RocketMQConnection);
   send<In = unknown, Type extends TopicType = Undeclared>(
     destination: Destination<In, unknown, Type>,
-    payload: PayloadOrRecord<NoInfer<In>>,
+    payload: PayloadOrRecord<NoInfer_2<In>>,
     ...options: OptionsFor<Type>
   ): Promise<SendResult>;
   sendOrderly<In = unknown>(
     destination: Destination<In, unknown, 'normal' | 'fifo'>,
-    payload: PayloadOrRecord<NoInfer<In>>,
+    payload: PayloadOrRecord<NoInfer_2<In>>,
     shardingKey: string,
     options?: MessageOptions,
   ): Promise<SendResult>;
   sendOneway<In = unknown, Type extends TopicType = Undeclared>(
     destination: Destination<In, unknown, Type>,
-    payload: PayloadOrRecord<NoInfer<In>>,
+    payload: PayloadOrRecord<NoInfer_2<In>>,
     ...options: OptionsFor<Type>
   ): Promise<void>;
   sendBatch<In = unknown, Type extends TopicType = Undeclared>(
     destination: Destination<In, unknown, Type>,
-    payloads: readonly PayloadOrRecord<NoInfer<In>>[],
+    payloads: readonly PayloadOrRecord<NoInfer_2<In>>[],
     ...given: OptionsFor<Type>
   ): Promise<readonly BatchItemResult[]>;
   sendAndReceive<In = unknown, Reply = unknown, Type extends TopicType = Undeclared>(
     destination: Destination<In, Reply, Type>,
-    payload: PayloadOrRecord<NoInfer<In>>,
+    payload: PayloadOrRecord<NoInfer_2<In>>,
     ...options: OptionsFor<Type>
   ): Promise<Reply>;
   receive<Out = unknown>(source: string | TopicRef<never, Out>, options?: ReceiveOptions): Promise<readonly PulledPayload<Out>[]>;
   convertAndSend<In = unknown, Type extends TopicType = Undeclared>(
     destination: Destination<In, unknown, Type>,
-    payload: PayloadOrRecord<NoInfer<In>>,
+    payload: PayloadOrRecord<NoInfer_2<In>>,
     ...options: OptionsFor<Type>
   ): Promise<void>;
   recall(
@@ -11709,6 +11792,7 @@ export interface SegmentListOptions {
   readonly handles: HandleCache;
   readonly folder: string;
   readonly segmentSize: number;
+  readonly sizeSetting?: string;
 }
 export type Send<T> = (messages: readonly OutgoingMessage[]) => Promise<T>;
 export type SendAnswer = Answer_2<typeof SendMessageV2>;
@@ -12500,7 +12584,7 @@ export interface SendTracer {
 export declare class Sender {
   protected constructor();
   send(payload: Payload, target: Target, limits: CallLimits & SendHints): Promise<Stored>;
-  sendOneway(payload: Payload, target: Target, limits: CallLimits): Promise<void>;
+  sendOneway(payload: Payload, target: Target, limits: CallLimits & SendHints): Promise<void>;
 }
 export interface SenderParts {
   readonly settings: ProducerSettings;
@@ -12757,6 +12841,7 @@ export interface StartOptions extends ConsoleOptions {
   readonly port?: number;
   readonly allowAnonymous?: boolean;
 }
+export type StartTurn = (step: 'prepared' | 'joined') => Promise<boolean>;
 export type StartupMode = 'fail' | 'retry' | 'background';
 export type StopSignal = 'SIGTERM' | 'SIGINT';
 export declare class StopSignals {
@@ -12811,9 +12896,12 @@ export declare class StoreReader {
   offsetAt(address: string, queue: MessageQueue, timestamp: number, limits: AdminCallLimits): Promise<number>;
   rangeInPeriod(address: string, stored: TopicQueue, options: StorePeriod & AdminCallLimits): Promise<QueueRange>;
   committed(address: string, queue: MessageQueue, group: string, limits: AdminCallLimits): Promise<number>;
-  read({ address, queue, from, to }: QueueRange, limits: AdminCallLimits): AsyncIterable<MessageExt>;
-  withKey(address: string, query: IndexQuery, limits: AdminCallLimits): Promise<readonly MessageExt[]>;
+  position(address: string, queue: MessageQueue, group: string, limits: AdminCallLimits): Promise<number | undefined>;
+  read(range: QueueRange, limits: AdminCallLimits): AsyncIterable<MessageExt>;
+  pages({ address, queue, from, to }: QueueRange, limits: AdminCallLimits): AsyncIterable<readonly MessageExt[]>;
+  withKey(address: string, query: IndexQuery, limits: AdminCallLimits): Promise<Indexed>;
   withId(address: string, topic: string, id: string, limits: AdminCallLimits): Promise<readonly MessageExt[]>;
+  copies(address: string, topic: string, id: string, limits: AdminCallLimits): Promise<Indexed>;
   withRoot(address: string, topic: string, id: string, limits: AdminCallLimits): Promise<Indexed>;
 }
 export interface StoreReplication {
@@ -13181,7 +13269,7 @@ export declare class TopicAdmin {
   createOrUpdate(settings: TopicSettings, target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
   put(config: TopicConfig, address: string, limits?: AdminCallLimits): Promise<void>;
   delete(topic: string, target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
-  list(limits?: AdminCallLimits): Promise<readonly string[]>;
+  list(limits?: AdminCallLimits): Promise<readonly string[] & WithNotices>;
   route(topic: string, limits?: AdminCallLimits): Promise<TopicRouteData | undefined>;
   routes(topic: string, limits?: AdminCallLimits): Promise<ReadonlyMap<string, TopicRouteData | undefined>>;
   config(topic: string, address: string, limits?: AdminCallLimits): Promise<TopicConfig | undefined>;
@@ -13649,7 +13737,7 @@ export type Topics<D extends Readonly<Record<string, TopicDefinition>>> = {
 };
 export declare class TraceAdmin {
   protected constructor();
-  ofMessage(messageId: string, options?: TraceQuery): Promise<readonly MessageTrace[]>;
+  ofMessage(messageId: string, options?: TraceQuery): Promise<readonly MessageTrace[] & WithNotices>;
 }
 export interface TraceQuery extends AdminCallLimits {
   readonly traceTopic?: string;
@@ -13955,6 +14043,7 @@ export interface TypeOrmDataSource<Manager extends TypeOrmManager> {
 export interface TypeOrmManager {
   query(text: string, values?: unknown[]): Promise<unknown>;
 }
+export type UncheckedOptions<Type, Options> = [options?: Options | (Type extends TopicType ? undefined : NonNullable<unknown> | null)];
 export type Undeclared = any;
 export declare class UniqueIdGenerator {
   constructor(source: UniqueIdSource, nowMs: () => number);
@@ -14370,7 +14459,7 @@ export declare class UserAdmin {
   create(user: UserSettings, target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
   update(user: UserSettings, target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
   delete(username: string, target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
-  get(username: string, address: string, limits?: AdminCallLimits): Promise<UserInfo | undefined>;
+  get(username: string, address: string, limits?: UserReading): Promise<UserInfo | undefined>;
   checkLogin(address: string, limits?: AdminCallLimits): Promise<boolean>;
   checkPermissions(
     address: string,
@@ -14382,7 +14471,7 @@ export declare class UserAdmin {
     {
       filter,
       ...limits
-    }?: AdminCallLimits & {
+    }?: UserReading & {
       readonly filter?: string;
     },
   ): Promise<readonly UserInfo[]>;
@@ -14404,6 +14493,9 @@ export declare const UserList: Body<
     readonly username: BodyField<string>;
   }>[]
 >;
+export interface UserReading extends AdminCallLimits {
+  readonly omitPasswords?: boolean;
+}
 export interface UserSettings {
   readonly username: string;
   readonly password?: string;
@@ -14512,6 +14604,9 @@ export declare const WipeWritePermOfBroker: CheckedCommand<
   }
 >;
 export type WithDefaults = Required<Pick<RocketMQModuleOptions, 'defaults'>>;
+export interface WithNotices {
+  readonly notices?: readonly ResultNotice[];
+}
 export type Without<Name extends keyof MessageOptions> = {
   readonly [Key in Name]?: undefined;
 };
@@ -17858,6 +17953,7 @@ export declare function nextDataVersion(version: DataVersion, nowMs: number, sta
 export declare const offset: Kind<number>;
 export declare function offsetMessageId(host: HostAddress, physicalOffset: number): string;
 export declare const offsetOptionTypes: readonly ['POLICY', 'OFFSET', 'TAIL_N', 'TIMESTAMP'];
+export declare function oneLine(text: string): string;
 export declare function opBody(queueOffsets: readonly number[]): Buffer;
 export declare function opOffsets({ body, properties }: Pick<MessageExt, 'body' | 'properties'>): number[];
 export declare const opSize: (queueOffset: number) => number;
@@ -17927,6 +18023,7 @@ export declare function prismaAdapter<
     readonly poolSize?: number;
   },
 ): DatabaseAdapter<Tx>;
+export declare function programLogger(stream: LogStream, open: (output: { write(line: string): void }) => Logger): Logger;
 export declare const progressGroupOf: (group: string) => string;
 export declare const propertyItem: (name: string, value: string) => string;
 export declare function propertyOf(text: string, name: string): string | undefined;
@@ -17938,7 +18035,15 @@ export declare const rawCodec: {
   decode: (body: Buffer) => Buffer;
 };
 export declare function readBatchBody<P>(body: Buffer, itemsMax: number, readProperties: ReadBytes<P>): BatchItemOf<P>[];
-export declare function readCommandLine(table: SettingTable, { argv, stdout, stderr }: ProcessDoor, manifest: URL): CommandLine;
+export declare function readCommandLine(
+  table: SettingTable,
+  { argv, stdout, stderr }: ProcessDoor,
+  manifest: URL,
+  title?: {
+    readonly name: string;
+    readonly description: string;
+  },
+): CommandLine;
 export declare function readExtValue<T>(ext: ReadonlyMap<string, string>, name: string, read: ReadBytes<T>): T;
 export declare function readJson(source: string | Buffer, limits?: Partial<JsonLimits>): JsonValue;
 export declare function readPlainAclFiles(home: string, logger: Logger): readonly MigratedUser[];
@@ -18234,7 +18339,7 @@ export declare const springCodec: {
   encode: (payload: unknown) => Buffer;
   decode: (body: Buffer, message?: IncomingAbout) => unknown;
 };
-export declare function startConsole({ host, port, allowAnonymous, ...options }: StartOptions): Promise<RunningConsole>;
+export declare function startConsole({ host, port, allowAnonymous, requiresLogin, ...options }: StartOptions): Promise<RunningConsole>;
 export declare function storeHostOf(offsetId: string): string | undefined;
 export declare const storeSettings: {
   readonly storePathRootDir: Setting<string>;
@@ -18364,6 +18469,7 @@ export declare function withCompression(sysFlag: number, type: CompressionType):
 export declare function withGrpcEndpoint(logger: Logger, endpoint: () => string | undefined): Logger;
 export declare function withTransactionType(sysFlag: number, type: TransactionType): number;
 export declare function withoutCompression(sysFlag: number): number;
+export declare const withoutFlagValue: (error: string) => string;
 export declare const withoutPasswords: (text: string) => string;
 export declare function withoutProperties<C extends Command>(send: C): C;
 export declare function writeBlank(target: Buffer, at: number, size: number): void;

@@ -1,5 +1,8 @@
 export {
   Ack,
+  AuditLimit,
+  AuditOptions,
+  AuditReport,
   BatchOptions,
   CloudEvent,
   CloudEventsOptions,
@@ -83,6 +86,7 @@ export {
   MetricHistogram,
   MetricsApi,
   MetricsMeter,
+  MissingMessage,
   MissingTopicsError,
   MongoAdapter,
   MovePileUpOptions,

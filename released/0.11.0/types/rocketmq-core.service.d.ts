@@ -1,7 +1,9 @@
 export {
   CommandLine,
   GrpcSettings,
+  LOST_LINES_METRIC,
   LogLevel,
+  LogStream,
   Logger,
   OperationFailed,
   ProcessDoor,
@@ -17,10 +19,13 @@ export {
   managementCertificate,
   managementProblem,
   managementSettings,
+  oneLine,
+  programLogger,
   reviewConfig,
   runProgram,
   settingsOfFile,
   text,
   tlsInEffect,
   withGrpcEndpoint,
+  withoutFlagValue,
 } from './declarations.js';

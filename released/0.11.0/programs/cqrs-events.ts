@@ -1,0 +1,91 @@
+import { Injectable, Module } from '@nestjs/common';
+import { CommandBus, CqrsModule, EventBus, type IEventPublisher } from '@nestjs/cqrs';
+import { Ctx, Payload } from '@nestjs/microservices';
+import { OrderlyListener, RocketMQContext, RocketMQListener, RocketMQModule, RocketMQTemplate } from 'nest-rocketmq';
+
+export class OrderPlaced {
+  constructor(readonly orderId: string) {}
+}
+
+export class OrderPaid {
+  constructor(readonly orderId: string) {}
+}
+
+export class ShipOrder {
+  constructor(readonly orderId: string) {}
+}
+
+type OrderEvent = OrderPlaced | OrderPaid;
+
+// The events that travel over RocketMQ, by their tags. Tags outlast the
+// renaming of a class.
+const eventClasses = new Map([
+  ['placed', OrderPlaced],
+  ['paid', OrderPaid],
+]);
+
+@Injectable()
+class EventBridge implements IEventPublisher {
+  constructor(
+    private readonly events: EventBus,
+    private readonly template: RocketMQTemplate,
+  ) {
+    events.publisher = this;
+  }
+
+  async publish(event: object) {
+    const [tag] = [...eventClasses].find(([, type]) => event.constructor === type) ?? [];
+    // Other events stay in this process.
+    if (tag === undefined) this.events.subject$.next(event);
+    else
+      await this.template.send('order-events', event, {
+        tag,
+        shardingKey: (event as OrderEvent).orderId,
+      });
+  }
+
+  async publishAll(events: object[]) {
+    // A copy, because an aggregate empties the array as soon as it has
+    // committed.
+    for (const event of [...events]) await this.publish(event);
+  }
+
+  // Feeds the event handlers and sagas, which recognise an event by its class.
+  // Each service needs its own group.
+  @OrderlyListener({ topic: 'order-events', group: 'shop-events' })
+  receive(@Payload() fields: OrderEvent, @Ctx() context: RocketMQContext) {
+    const EventClass = eventClasses.get(context.getTag() ?? '');
+    if (EventClass !== undefined) this.events.subject$.next(Object.setPrototypeOf(fields, EventClass.prototype) as OrderEvent);
+  }
+}
+
+@Injectable()
+class Shipping {
+  constructor(private readonly commands: CommandBus) {}
+
+  // For work that must not be lost: if the command fails, the event comes
+  // again.
+  @RocketMQListener({
+    topic: 'order-events',
+    selector: { tag: 'paid' },
+    group: 'shipping',
+  })
+  async onPaid(@Payload() { orderId }: OrderPaid) {
+    await this.commands.execute(new ShipOrder(orderId));
+  }
+}
+
+@Module({
+  imports: [
+    CqrsModule.forRoot(),
+    RocketMQModule.forRootAsync({
+      useFactory: () => ({
+        defaults: '0.6',
+        namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876',
+        waitForBrokerMs: 60_000,
+      }),
+    }),
+  ],
+  providers: [EventBridge, Shipping],
+})
+export class OrderEventsModule {}
