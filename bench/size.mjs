@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import * as protocol from 'rocketmq-core/protocol';
+import * as protocol from 'rocketmq-core/internal/protocol';
 import { argsOf, choosePorts, requireBuilds, root, usual, writeConf } from './kit/contestants.mjs';
 import { inParallel } from './growth/clients.mjs';
 import { Wire } from './growth/wire.mjs';

@@ -1,7 +1,7 @@
 // A client that asks every few milliseconds. It tells the longest wait when the main thread asks for it.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
-import { GetTopicConfig } from 'rocketmq-core/protocol';
+import { GetTopicConfig } from 'rocketmq-core/internal/protocol';
 import { Wire } from './wire.mjs';
 
 const PAUSE_MS = 5;

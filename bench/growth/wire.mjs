@@ -12,7 +12,7 @@ import {
   NotifyConsumerIdsChanged,
   UpdateAndCreateSubscriptiongroup,
   UpdateAndCreateTopic,
-} from 'rocketmq-core/protocol';
+} from 'rocketmq-core/internal/protocol';
 
 const RESPONSE = 1;
 const VERSION = 479;

@@ -5,8 +5,8 @@ import { NestFactory } from '@nestjs/core';
 import { EmbeddedRocketMQ, EmbeddedRocketMQModule } from 'nest-rocketmq/embedded';
 import { RocketMQModule } from 'nest-rocketmq';
 import { readFileSync } from 'node:fs';
-import { brokerSettings } from 'rocketmq-core/broker';
-import { namesrvSettings } from 'rocketmq-core/namesrv';
+import { brokerSettings } from 'rocketmq-core/internal/broker';
+import { namesrvSettings } from 'rocketmq-core/internal/namesrv';
 
 const [namesrvConf, brokerConf] = process.argv.slice(2);
 const settings = (table, file) =>

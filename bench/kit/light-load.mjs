@@ -1,7 +1,7 @@
 // A load that needs less CPU time than the broker it measures. Its frames have the fields of Java's client. It checks only the code of each response.
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { RequestCode, VERSION } from 'rocketmq-core/protocol';
+import { RequestCode, VERSION } from 'rocketmq-core/internal/protocol';
 import { labelText } from './labels.mjs';
 
 const QUEUES = 8;

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { decodeHARuntimeInfo, GetBrokerClusterInfo, GetBrokerHaStatus } from 'rocketmq-core/protocol';
+import { decodeHARuntimeInfo, GetBrokerClusterInfo, GetBrokerHaStatus } from 'rocketmq-core/internal/protocol';
 import { usual } from '../kit/contestants.mjs';
 import { Wire } from '../growth/wire.mjs';
 import { startLoad } from '../kit/load.mjs';

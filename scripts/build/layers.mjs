@@ -3,6 +3,7 @@
 import { cpSync, rmSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { build } from 'rolldown';
+import { isPart } from './parts.mjs';
 import { filesUnder, manifest } from './tree.mjs';
 
 /** The entries of each layer, and the defaults that `tools/capture-release` reads. */
@@ -10,8 +11,15 @@ const LAYER_ENTRY = /^((src\/[^/]+|testing)\/(index|public)|src\/client\/config\
 
 const nameOf = (project, file) => relative(join(project, 'dist'), file).replaceAll(sep, '/');
 const filesOf = (project, extension) => filesUnder(resolve(project, 'dist')).filter((file) => file.endsWith(extension));
+
+/** The ES modules that a project exports. A pattern stands for each file that matches it. */
 const exportedBy = (project) =>
-  Object.values(manifest(project).exports).flatMap((target) => (target.import ? [resolve(project, target.import.default)] : []));
+  Object.values(manifest(project).exports)
+    .filter((target) => target.import !== undefined && !isPart(target))
+    .flatMap((target) => {
+      const [start, end] = resolve(project, target.import.default ?? target.import).split('*');
+      return end === undefined ? [start] : filesOf(project, end).filter((file) => file.startsWith(start));
+    });
 
 function bundle(project, entries, { moduleSideEffects = () => true, ...output }) {
   return build({
@@ -66,7 +74,7 @@ function loadedBy(id, graph) {
  */
 export function joinEntries(project, separateFiles) {
   const entries = [...exportedBy(project), ...separateFiles.map((name) => resolve(project, 'dist', name))];
-  const isPlain = (id) => (id.endsWith('.js') ? isAbsolute(id) : id.startsWith('node:') || /^rocketmq-core\/(client|base)$/.test(id));
+  const isPlain = (id) => (id.endsWith('.js') ? isAbsolute(id) : id.startsWith('node:') || id.startsWith('rocketmq-core/'));
   const name = (id, graph) => (loadedBy(entries[0], graph).has(id) && [...loadedBy(id, graph)].every(isPlain) ? 'plain' : undefined);
   return replaceModules(project, entries, {
     chunkFileNames: 'src/shared-[hash].js',

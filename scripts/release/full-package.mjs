@@ -3,7 +3,7 @@
 // They lie in plain folders, because the package managers do not agree on `bundleDependencies`.
 // Usage: npm run package [-- <folder>]      the default folder is artifacts/release
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join, posix, resolve } from 'node:path';
 import { filesUnder, manifest } from '../build/tree.mjs';
 import { ALWAYS_PACKED, copyPackage, packCopies, withStaging } from './staging.mjs';
 
@@ -51,7 +51,12 @@ export function fullManifest() {
     Object.entries(under(folder, exports)).map(([path, target]) => [folder + path.slice(1), target]),
   );
   // For the module resolution `node10`, which ignores `exports`.
-  const types = entries.flatMap(([path, target]) => (target.require === undefined ? [] : [[path, [target.require.types]]]));
+  const types = parts.flatMap(({ folder, types, typesVersions }) =>
+    Object.entries({ ...(types && { '': [types] }), ...typesVersions?.['*'] }).map(([path, [file]]) => [
+      posix.join(folder, path),
+      [under(folder, file)],
+    ]),
+  );
   // The full package contains whatever its parts contain.
   const files = parts.flatMap(({ folder, files }) => [...ALWAYS_PACKED, ...files].map((pattern) => pattern.replace(/^!?/, `$&${folder}/`)));
   return {
@@ -59,7 +64,7 @@ export function fullManifest() {
     exports: { ...main.exports, ...Object.fromEntries(entries.map(([path, target]) => [`./${path}`, target])) },
     typesVersions: { '*': { ...main.typesVersions['*'], ...Object.fromEntries(types) } },
     bin: Object.assign({}, ...parts.map(({ folder, bin = {} }) => under(folder, bin))),
-    files: [...main.files, ...files],
+    files: [...main.files, '!dist/parts', '!dist/cjs/parts', ...files],
     dependencies,
     peerDependencies: Object.fromEntries(peers),
     peerDependenciesMeta: Object.fromEntries(peers.filter(([name]) => isOptional(name)).map(([name]) => [name, { optional: true }])),

@@ -3,5 +3,5 @@ export interface Core {
   readonly client: typeof import('rocketmq-core/client');
   readonly broker: typeof import('rocketmq-core/broker');
   readonly namesrv: typeof import('rocketmq-core/namesrv');
-  readonly testing: typeof import('rocketmq-core/testing');
+  readonly testing: typeof import('rocketmq-core/internal/testing');
 }

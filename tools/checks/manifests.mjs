@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import ts from 'typescript';
+import { partsOf } from '../../scripts/build/parts.mjs';
 import { filesUnder, isSource, manifest, projects } from '../../scripts/build/tree.mjs';
 
 const root = manifest('.');
@@ -32,7 +33,7 @@ for (const project of projects()) assert.equal(manifest(project).version, root.v
 function importedBy(project) {
   // Of `testing`, only the files that its index reaches are shipped. The loop also visits the files that it adds.
   const files = new Set([...filesUnder(join(project, 'src')).filter(isSource), join(project, 'testing/index.ts')].filter(existsSync));
-  const names = new Set();
+  const names = new Set(partsOf(project).map(({ specifier }) => specifier.split('/')[0]));
   for (const file of files)
     for (const { fileName } of ts.preProcessFile(readFileSync(file, 'utf8'), true, true).importedFiles) {
       if (fileName.startsWith('.')) files.add(join(file, '..', fileName.replace(/js$/, 'ts')));

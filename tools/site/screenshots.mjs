@@ -6,7 +6,7 @@ import { startConsole } from 'rocketmq-console';
 import { Broker } from 'rocketmq-core/broker';
 import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { MemoryFileSystem } from 'rocketmq-core/testing';
+import { MemoryFileSystem } from 'rocketmq-core/internal/testing';
 import { launchBrowser } from '../peers/browser.mjs';
 
 /** The charts of the overview show a minute. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { type ProcessDoor, runProgram } from 'rocketmq-core/service';
-import { openLogger, readCommandLine } from 'rocketmq-server/program';
+import { runProgram, type ProcessDoor } from 'rocketmq-core/internal/service';
+import { openLogger, readCommandLine } from 'rocketmq-server/internal/program';
 import { brokerProblem, type BrokerRuntime, buildBroker, STOP_TIMEOUT_MS } from './broker-service.js';
 import { brokerAppSettings } from './broker-settings.js';
 import { innerNamesrv } from './inner-namesrv.js';

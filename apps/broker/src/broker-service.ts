@@ -1,16 +1,18 @@
 import { createBroker, type BrokerOptions } from 'rocketmq-core/broker';
-import { createSystemNetwork, messageOf, type Network } from 'rocketmq-core/internal';
+import { createSystemNetwork, type Network } from 'rocketmq-core/internal/remoting';
+import { messageOf } from 'rocketmq-core/internal/base';
 import type { NameServer } from 'rocketmq-core/namesrv';
 import {
   managementAsks,
   managementCertificate,
   managementProblem,
   withGrpcEndpoint,
-  type Logger,
   type ProcessDoor,
   type Service,
-} from 'rocketmq-core/service';
-import { BrokerHost, type Management, serveManagement } from 'rocketmq-server/monitoring';
+} from 'rocketmq-core/internal/service';
+import type { Logger } from 'rocketmq-core/internal/runtime';
+import { type Management, serveManagement } from 'rocketmq-server/monitoring';
+import { BrokerHost } from 'rocketmq-server/internal/monitoring';
 import type { BrokerAppSettings } from './broker-settings.js';
 import type { Host } from './host.js';
 import { migratedUsers } from './migrated-users.js';

@@ -1,5 +1,6 @@
-import { replicaSettings } from 'rocketmq-core/broker';
-import { bool, grpcSettings, int, managementSettings, type SettingsOf } from 'rocketmq-core/service';
+import { replicaSettings } from 'rocketmq-core/internal/broker';
+import { bool, int, type SettingsOf } from 'rocketmq-core/internal/base';
+import { grpcSettings, managementSettings } from 'rocketmq-core/internal/service';
 import { innerNamesrvSettings } from './inner-namesrv.js';
 import { migrationSettings } from './migrated-users.js';
 

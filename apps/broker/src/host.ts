@@ -1,5 +1,6 @@
-import type { Service } from 'rocketmq-core/service';
-import type { BrokerHost, MonitoredServer } from 'rocketmq-server/monitoring';
+import type { Service } from 'rocketmq-core/internal/service';
+import type { MonitoredServer } from 'rocketmq-server/monitoring';
+import type { BrokerHost } from 'rocketmq-server/internal/monitoring';
 
 /** The broker in this process, or the supervisor of child processes. */
 export interface Host extends MonitoredServer, Service, Pick<BrokerHost, 'address' | 'grpcEndpoint' | 'mayRead' | 'openGateway'> {

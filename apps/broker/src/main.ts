@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-import { launch } from 'rocketmq-core/launch';
+import { launch } from 'rocketmq-core/internal/launch';
 
 await launch(async () => {
-  const [{ runMain }, { runBroker }] = await Promise.all([import('rocketmq-server/program'), import('./broker-app.js')]);
+  const [{ runMain }, { runBroker }] = await Promise.all([import('rocketmq-server/internal/program'), import('./broker-app.js')]);
   process.exit(await runMain(runBroker));
 });

@@ -1,5 +1,6 @@
 import type { NewUser } from 'rocketmq-core/broker';
-import { bool, text, type Logger, type SettingsOf } from 'rocketmq-core/service';
+import { bool, text, type SettingsOf } from 'rocketmq-core/internal/base';
+import type { Logger } from 'rocketmq-core/internal/runtime';
 
 /** For the accounts of RocketMQ 4.x. */
 export const migrationSettings = {
@@ -25,7 +26,7 @@ export function migratedUsers(
     throw new Error('migrateAuthFromV1Enabled=true requires rocketmqHome, the directory that contains conf/plain_acl.yml');
   return async () => {
     // Loaded on demand, because a parser for YAML is needed only once.
-    const { readPlainAclFiles } = await import('rocketmq-server/plain-acl');
+    const { readPlainAclFiles } = await import('rocketmq-server/internal/plain-acl');
     const users = readPlainAclFiles(home, logger);
     logger.log(
       'info',

@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { BlockList, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import type { Logger } from 'rocketmq-core/service';
+import type { Logger } from 'rocketmq-core/internal/runtime';
 import type { BrokerAppSettings } from './broker-settings.js';
 
 type Settings = Pick<BrokerAppSettings, 'bindAddress' | 'namesrvAddr' | 'namesrvEndpoint'>;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { eventually, freeListenPort, MemoryFileSystem, ScriptedProcess } from 'rocketmq-core/testing';
+import { eventually, freeListenPort, MemoryFileSystem, ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { runBroker } from '../src/broker-app.js';
 import type { BrokerRuntime } from '../src/broker-service.js';
 import { apacheMetrics } from './apache-metrics.js';

@@ -1,9 +1,9 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { replicaSettings } from 'rocketmq-core/broker';
-import { settingsOfFile } from 'rocketmq-core/service';
-import { freeListenPort, ScriptedProcess } from 'rocketmq-core/testing';
+import { replicaSettings } from 'rocketmq-core/internal/broker';
+import { settingsOfFile } from 'rocketmq-core/internal/service';
+import { freeListenPort, ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { runBroker } from '../src/broker-app.js';
 import { innerNamesrv } from '../src/inner-namesrv.js';
 

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
-import { ScriptedProcess } from 'rocketmq-core/testing';
+import { ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { generate } from 'selfsigned';
 import { runBroker } from '../src/broker-app.js';
 

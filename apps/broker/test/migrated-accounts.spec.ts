@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readPlainAclFiles } from 'rocketmq-server/plain-acl';
+import { readPlainAclFiles } from 'rocketmq-server/internal/plain-acl';
 import { Permissions, policiesOf } from '../../../libs/rocketmq-core/src/auth/index.js';
 
 const texts = [undefined, 'DENY', 'PUB', 'SUB', 'PUB|SUB'] as const;

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { ScriptedProcess } from 'rocketmq-core/testing';
+import { ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { runBroker } from '../src/broker-app.js';
 import { brokerAppSettings, type BrokerAppSettings } from '../src/broker-settings.js';
 import { settingsOfBroker, withSharedMemory } from '../src/processes/child-settings.js';

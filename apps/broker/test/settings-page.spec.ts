@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import * as os from 'node:os';
 import { join } from 'node:path';
 import { formatted } from '../../../tools/checks/formatted.mjs';
-import type { SettingTable } from 'rocketmq-core/service';
+import type { SettingTable } from 'rocketmq-core/internal/base';
 
 // Some defaults follow the machine. The page has those of a large one.
 jest.unstable_mockModule('node:os', () => ({ ...os, homedir: () => '~', totalmem: () => 2 ** 40 }));

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { launch } from 'rocketmq-core/launch';
+import { launch } from 'rocketmq-core/internal/launch';
 
 await launch(async () => {
   const { runConsole } = await import('./program.js');

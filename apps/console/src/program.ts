@@ -1,6 +1,7 @@
 import { Command, CommanderError } from 'commander';
-import { isInvalidInput, isLoopback, isOperationFailed } from 'rocketmq-core/client';
-import { type LogStream, programLogger, withoutFlagValue } from 'rocketmq-core/service';
+import { isInvalidInput, isOperationFailed } from 'rocketmq-core/client';
+import { isLoopback } from 'rocketmq-core/internal/remoting';
+import { programLogger, withoutFlagValue, type LogStream } from 'rocketmq-core/internal/service';
 import { clientOptionsOf, type ConnectionFlags, connectionOptions } from './connection/connection-options.js';
 import { DEFAULT_HOST, DEFAULT_PORT, startConsole, type StartOptions } from './server/index.js';
 

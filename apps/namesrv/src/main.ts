@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-import { launch } from 'rocketmq-core/launch';
+import { launch } from 'rocketmq-core/internal/launch';
 
 await launch(async () => {
-  const [{ runMain }, { runNamesrv }] = await Promise.all([import('rocketmq-server/program'), import('./namesrv-app.js')]);
+  const [{ runMain }, { runNamesrv }] = await Promise.all([import('rocketmq-server/internal/program'), import('./namesrv-app.js')]);
   process.exit(await runMain(runNamesrv));
 });

@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { namesrvSettings } from 'rocketmq-core/namesrv';
+import { namesrvSettings } from 'rocketmq-core/internal/namesrv';
 
 interface Login {
   readonly username: string;

@@ -1,21 +1,21 @@
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { NameServer, namesrvSettings } from 'rocketmq-core/namesrv';
+import { NameServer } from 'rocketmq-core/namesrv';
+import { namesrvSettings } from 'rocketmq-core/internal/namesrv';
 import {
   managementAsks,
   managementCertificate,
   managementProblem,
   managementSettings,
   runProgram,
-  text,
-  type Logger,
   type ProcessDoor,
   type Service,
-  type SettingsOf,
-} from 'rocketmq-core/service';
+} from 'rocketmq-core/internal/service';
+import { text, type SettingsOf } from 'rocketmq-core/internal/base';
+import type { Logger } from 'rocketmq-core/internal/runtime';
 import { type Management, serveManagement } from 'rocketmq-server/monitoring';
-import { openLogger, readCommandLine } from 'rocketmq-server/program';
+import { openLogger, readCommandLine } from 'rocketmq-server/internal/program';
 import { isManagementUser, managementUser } from './management-user.js';
 import { NamesrvHost } from './namesrv-host.js';
 

@@ -1,5 +1,6 @@
 import type { Metric } from 'rocketmq-core/broker';
-import { controllerMetrics, type ControllerStatus, type NameServer, type NameServerFigures } from 'rocketmq-core/namesrv';
+import type { ControllerStatus, NameServer, NameServerFigures } from 'rocketmq-core/namesrv';
+import { controllerMetrics } from 'rocketmq-core/internal/namesrv';
 import type { Health, MonitoredServer } from 'rocketmq-server/monitoring';
 
 /** Apache's name server has no metrics. These names follow those of its broker. */

@@ -4,7 +4,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClientInstance, isNoPermission } from 'rocketmq-core/client';
-import { ScriptedProcess } from 'rocketmq-core/testing';
+import { ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { runNamesrv } from '../src/namesrv-app.js';
 
 describe('rocketmq-namesrv', () => {

@@ -22,8 +22,6 @@ CREATE TABLE IF NOT EXISTS rocketmq_outbox (
   last_error text
 );
 --> statement-breakpoint
-CREATE INDEX IF NOT EXISTS rocketmq_outbox_by_key ON rocketmq_outbox (ordering_key, position) WHERE ordering_key IS NOT NULL AND failed_at IS NULL;
---> statement-breakpoint
 CREATE TABLE IF NOT EXISTS rocketmq_transactions (
   id text PRIMARY KEY,
   topic text NOT NULL,

@@ -6,7 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as prometheus from 'prom-client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { lastValueFrom } from 'rxjs';
 import { EmbeddedRocketMQ, EmbeddedRocketMQModule, type EmbeddedRocketMQOptions } from '../src/embedded/index.js';
 import { RocketMQHealthIndicator, RocketMQHealthModule, type RocketMQHealthOptions } from '../src/health/index.js';

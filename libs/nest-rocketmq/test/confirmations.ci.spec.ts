@@ -5,7 +5,7 @@ import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 import { type ClientInstance, type ConsumeResult, movePileUp, type OutgoingMessage, type PushConsumerOptions } from 'rocketmq-core/client';
-import { eventually, type FakeClock } from 'rocketmq-core/testing';
+import { eventually, type FakeClock } from 'rocketmq-core/internal/testing';
 import { MemberSubscriptions } from '../../rocketmq-core/src/client/consumer/members/member-subscriptions.js';
 import { ProcessQueue } from '../../rocketmq-core/src/client/consumer/push/delivery/process-queue.js';
 import { Forwarder, type ForwarderParts } from '../../rocketmq-core/src/client/consumer/push/forwarding/forwarder.js';
@@ -24,7 +24,8 @@ import { type AppendOutcome, MessageStore } from '../../rocketmq-core/src/store/
 import { storedMessage } from '../../rocketmq-core/testing/stored-message.js';
 import { Bed } from '../../rocketmq-grpc/test/kit/bed.js';
 import { RocketMQHealthIndicator } from '../src/health/index.js';
-import { OutboxRelay, RocketMQConnection, RocketMQListenerRegistry, RocketMQModule, type SendInterceptor } from '../src/index.js';
+import { RocketMQConnection, RocketMQListenerRegistry, RocketMQModule, type SendInterceptor } from '../src/index.js';
+import { OutboxRelay } from '../src/outbox/relay-loop.js';
 import { ConnectionTransport } from '../src/outbox/connection-transport.js';
 import { SimulatedTable } from './relay/simulated-table.js';
 

@@ -17,7 +17,7 @@ import {
   type RocketMQConnection,
 } from '../src/index.js';
 import type { MessageQueue } from 'rocketmq-core/client';
-import { eventually, FakeClock, freeListenPort } from 'rocketmq-core/testing';
+import { eventually, FakeClock, freeListenPort } from 'rocketmq-core/internal/testing';
 import { Arrivals, Cluster, signal } from './listening.js';
 
 describe('connections to two clusters', () => {

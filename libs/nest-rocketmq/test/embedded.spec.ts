@@ -5,12 +5,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Broker } from 'rocketmq-core/broker';
-import { encodeFrame, type Frame, GetBrokerClusterInfo, RegisterBroker } from 'rocketmq-core/protocol';
-import { FakeClock, freeListenPort, ScriptedPeer } from 'rocketmq-core/testing';
+import { encodeFrame, GetBrokerClusterInfo, RegisterBroker, type Frame } from 'rocketmq-core/internal/protocol';
+import { FakeClock, freeListenPort, ScriptedPeer } from 'rocketmq-core/internal/testing';
 import { EmbeddedRocketMQ, EmbeddedRocketMQModule } from '../src/embedded/index.js';
 import { RocketMQHealthIndicator, RocketMQHealthModule } from '../src/health/index.js';
 import { RocketMQModule } from '../src/index.js';
-import { VirtualClock } from '../testing/index.js';
+import { VirtualClock } from '../testing/virtual-clock.js';
 
 const portOf = (address: string) => Number(address.slice(address.lastIndexOf(':') + 1));
 

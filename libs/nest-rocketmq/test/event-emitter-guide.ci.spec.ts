@@ -4,7 +4,7 @@ import { Test, type TestingModule } from '@nestjs/testing';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freeListenPort } from 'rocketmq-core/testing';
+import { freeListenPort } from 'rocketmq-core/internal/testing';
 import { EmbeddedRocketMQ } from '../src/embedded/index.js';
 import { RocketMQDatabase, RocketMQModule } from '../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from '../testing/index.js';

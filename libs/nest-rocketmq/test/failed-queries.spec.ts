@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
 import * as tracing from '@opentelemetry/api';
 import { DrizzleQueryError } from 'drizzle-orm/errors';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { rawCodec, RocketMQConnection, RocketMQListenerRegistry } from '../src/index.js';
 import { Cluster } from './listening.js';
 import { Telemetry } from './telemetry.js';

@@ -1,7 +1,7 @@
 // `test/services` runs these contracts, and more, on databases and Redis.
 import 'reflect-metadata';
 import { Ctx, Payload } from '@nestjs/microservices';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import type { BatchStore } from '../src/idempotency/batch-store.js';
 import {
   Ack,

@@ -3,7 +3,7 @@ import { jest } from '@jest/globals';
 import { type INestApplicationContext, Injectable, Logger, Module, type Provider } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Payload } from '@nestjs/microservices';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import {
   DeadLetterListener,
   Idempotent,

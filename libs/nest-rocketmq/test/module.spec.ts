@@ -4,7 +4,7 @@ import { NestFactory } from '@nestjs/core';
 import { Payload } from '@nestjs/microservices';
 import { join } from 'node:path';
 import { filter, firstValueFrom } from 'rxjs';
-import { eventually, freeListenPort } from 'rocketmq-core/testing';
+import { eventually, freeListenPort } from 'rocketmq-core/internal/testing';
 import { EmbeddedRocketMQ } from '../src/embedded/index.js';
 import { RocketMQHealthIndicator } from '../src/health/index.js';
 import {

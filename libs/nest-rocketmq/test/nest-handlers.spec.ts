@@ -42,7 +42,7 @@ import {
   type FailedDelivery,
   type RocketMQModuleOptions,
 } from '../src/index.js';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { throwError } from 'rxjs';
 import { Arrivals, Cluster } from './listening.js';
 

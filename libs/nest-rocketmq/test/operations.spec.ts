@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 import { HealthCheckService, TerminusModule } from '@nestjs/terminus';
 import { join } from 'node:path';
-import { eventually, freeListenPort } from 'rocketmq-core/testing';
+import { eventually, freeListenPort } from 'rocketmq-core/internal/testing';
 import { EmbeddedRocketMQ } from '../src/embedded/index.js';
 import { RocketMQHealthIndicator, RocketMQHealthModule } from '../src/health/index.js';
 import { rawCodec, RocketMQConnection, RocketMQListener, RocketMQListenerRegistry } from '../src/index.js';

@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import type { INestApplicationContext } from '@nestjs/common';
 import * as prometheus from 'prom-client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { RocketMQHealthIndicator } from '../src/health/index.js';
 import {
   HandlerTimeoutError,

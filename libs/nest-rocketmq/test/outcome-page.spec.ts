@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { outcomeTable } from '../src/index.js';
+import { outcomeTable } from '../src/listener/outcome-table.js';
 
 const page = join(import.meta.dirname, '../../../docs/reference/nest/outcomes.md');
 const BEGIN = '<!-- table: outcomes -->';

@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { Controller, Injectable, type INestApplication } from '@nestjs/common';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { lastValueFrom } from 'rxjs';
 import { RocketMQConnection, RocketMQListener, RocketMQListenerRegistry, RocketMQServer, RocketMQTemplate } from '../src/index.js';
 import { Arrivals } from './listening.js';

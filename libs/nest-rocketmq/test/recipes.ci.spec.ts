@@ -5,7 +5,7 @@ import { AggregateRoot, CommandHandler, EventBus, EventPublisher, EventsHandler 
 import { Test } from '@nestjs/testing';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freeListenPort } from 'rocketmq-core/testing';
+import { freeListenPort } from 'rocketmq-core/internal/testing';
 import { lastValueFrom } from 'rxjs';
 import {
   RocketMQDeadLetters,

@@ -5,8 +5,8 @@ import { Ctx, Payload } from '@nestjs/microservices';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { dlqTopic } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { dlqTopic } from 'rocketmq-core/internal/protocol';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { EmbeddedRocketMQ } from '../src/embedded/index.js';
 import { RocketMQConnection, RocketMQContext, RocketMQListener, RocketMQModule, RocketMQTemplate } from '../src/index.js';
 

@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { Injectable } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 import { Broker } from 'rocketmq-core/broker';
-import { MemoryFileSystem } from 'rocketmq-core/testing';
+import { MemoryFileSystem } from 'rocketmq-core/internal/testing';
 import { rawCodec, RocketMQListener, RocketMQListenerRegistry } from '../src/index.js';
 import { Arrivals, Cluster } from './listening.js';
 

@@ -1,5 +1,5 @@
 import { ClientInstance, type Credentials, isNoPermission, type PolicySettings } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { Cluster } from './cluster.js';
 import { startFailing } from './failing-application.js';
 

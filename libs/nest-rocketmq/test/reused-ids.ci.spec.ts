@@ -4,7 +4,7 @@ import { NestFactory } from '@nestjs/core';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually, FakeClock } from 'rocketmq-core/testing';
+import { eventually, FakeClock } from 'rocketmq-core/internal/testing';
 import {
   MemoryIdempotencyStore,
   RocketMQConnection,

@@ -1,7 +1,7 @@
 // What `@Idempotent` promises with every store when several messages have one id.
 import { Logger, type INestApplicationContext } from '@nestjs/common';
 import type { OutgoingMessage } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { RocketMQConnection, RocketMQListenerRegistry, type IdempotencyStore, type IdempotentOptions } from '../src/index.js';
 import type { RocketMQTesting } from '../testing/index.js';
 

@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import {
   ListenerConfigurationError,
   MemoryIdempotencyStore,

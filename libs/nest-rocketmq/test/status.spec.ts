@@ -6,7 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually, freeListenPort } from 'rocketmq-core/testing';
+import { eventually, freeListenPort } from 'rocketmq-core/internal/testing';
 import { filter, firstValueFrom } from 'rxjs';
 import { RocketMQTesting } from '../testing/index.js';
 import { EmbeddedRocketMQ } from '../src/embedded/index.js';

@@ -6,7 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { SendFailed } from 'rocketmq-core/client';
-import { eventually, freeListenPort } from 'rocketmq-core/testing';
+import { eventually, freeListenPort } from 'rocketmq-core/internal/testing';
 import { firstValueFrom } from 'rxjs';
 import { EmbeddedRocketMQ } from '../src/embedded/index.js';
 import {

@@ -8,12 +8,12 @@ const NOT_STARTED =
 
 /** Knows which of the applications under test have started. The broker cannot tell, because it sees only connected consumers. */
 export class ApplicationWatch {
-  /** Each application that has not ended, with the functions that it has passed to `watch`. */
-  private readonly applications = new Map<Parameters<Watch>[0], { needsStart: () => boolean; startHeld: Parameters<Watch>[2] }>();
+  /** Each application that has not ended, with the function that it has passed to `watch`. */
+  private readonly applications = new Map<Parameters<Watch>[0], Parameters<Watch>[1]>();
   private hasWarned = false;
 
-  readonly watch: Watch = (status, needsStart, startHeld) => {
-    this.applications.set(status, { needsStart, startHeld });
+  readonly watch: Watch = (status, startHeld) => {
+    this.applications.set(status, startHeld);
     status.changes.subscribe((state) => {
       if (state === 'stopped' || state === 'crashed') this.applications.delete(status);
     });
@@ -35,10 +35,10 @@ export class ApplicationWatch {
 
   /** Starts the groups that are waiting for a microservice, because a test that waits for their work cannot start it. */
   async startHeldGroups(): Promise<void> {
-    for (const [{ state }, { startHeld }] of this.applications) if (state !== 'connecting') await startHeld?.();
+    for (const [{ state }, startHeld] of this.applications) if (state !== 'connecting') await startHeld?.();
   }
 
   private get isStartMissing(): boolean {
-    return [...this.applications].some(([{ state }, { needsStart }]) => state === 'created' && needsStart());
+    return [...this.applications.keys()].some(({ state }) => state === 'created');
   }
 }

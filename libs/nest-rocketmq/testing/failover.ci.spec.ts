@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { Injectable, Logger } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 import { Test } from '@nestjs/testing';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { OrderlyListener, RocketMQListener, RocketMQTemplate, TransactionListener } from '../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from './index.js';
 

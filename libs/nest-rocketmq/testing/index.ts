@@ -8,4 +8,3 @@ export {
   type RocketMQTestingModuleOptions,
   type RocketMQTestingOverrideOptions,
 } from './rocketmq-testing.module.js';
-export { VirtualClock } from './virtual-clock.js';

@@ -16,7 +16,7 @@ export type RehearsalFault =
 
 export type Fault = RehearsalFault | 'fails-at-statement' | 'slow-send';
 
-/** Released tests rely on the values that `skip` receives, so a further fault counts as the one that has the same consequences. */
+/** `skip` receives only the documented faults, so each other one counts as the fault that has the same consequences. */
 export function familyOf(fault: Fault): RehearsalFault {
   if (fault === 'fails-at-statement') return 'fails-at-end';
   return fault === 'slow-send' ? 'interleaved' : fault;

@@ -1,17 +1,9 @@
 import { createServer, type Socket } from 'node:net';
-import {
-  addressOf,
-  bind,
-  type Clock,
-  endpointOf,
-  type GatewayHost,
-  isLoopback,
-  type Listener,
-  messageOf,
-  SystemClock,
-  withDefaults,
-} from 'rocketmq-core/gateway';
-import { type GrpcSettings, grpcSettings } from 'rocketmq-core/service';
+import { addressOf, type GatewayHost } from 'rocketmq-core/internal/broker';
+import { bind, endpointOf, isLoopback, type Listener } from 'rocketmq-core/internal/remoting';
+import { SystemClock, type Clock } from 'rocketmq-core/internal/runtime';
+import { messageOf, withDefaults } from 'rocketmq-core/internal/base';
+import { grpcSettings, type GrpcSettings } from 'rocketmq-core/internal/service';
 import type { Service } from './service.js';
 
 export interface GatewayOptions {

@@ -1,16 +1,9 @@
 import type { Socket } from 'node:net';
-import {
-  type Clock,
-  type GatewayHost,
-  type Logger,
-  Loop,
-  outgoingTls,
-  TlsServer,
-  waitAtMost,
-  withLimitedWarnings,
-} from 'rocketmq-core/gateway';
-import { parseHost } from 'rocketmq-core/protocol';
-import type { GrpcSettings } from 'rocketmq-core/service';
+import { Loop, waitAtMost, type Clock, type Logger } from 'rocketmq-core/internal/runtime';
+import type { GatewayHost } from 'rocketmq-core/internal/broker';
+import { outgoingTls, TlsServer, withLimitedWarnings } from 'rocketmq-core/internal/remoting';
+import { parseHost } from 'rocketmq-core/internal/protocol';
+import type { GrpcSettings } from 'rocketmq-core/internal/service';
 import { Dispatcher } from './calls/dispatcher.js';
 import { ClientTable } from './clients/client-table.js';
 import { Cluster } from './cluster/cluster.js';

@@ -1,5 +1,6 @@
-import { deferred, type Route } from 'rocketmq-core/gateway';
-import { AckMessage, ResponseCode, SendMessageV2, UnregisterBroker } from 'rocketmq-core/protocol';
+import { deferred } from 'rocketmq-core/internal/base';
+import type { Route } from 'rocketmq-core/internal/remoting';
+import { AckMessage, ResponseCode, SendMessageV2, UnregisterBroker } from 'rocketmq-core/internal/protocol';
 import { Bed, owner, root, secured } from './kit/bed.js';
 import { bodiesOf, handleOf, message, type RawClient, seconds, signed } from './kit/raw-client.js';
 

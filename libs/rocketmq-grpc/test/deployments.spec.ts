@@ -1,4 +1,4 @@
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { Bed } from './kit/bed.js';
 import { bodiesOf, handleOf, names, type RawClient, seconds, subscribing } from './kit/raw-client.js';
 

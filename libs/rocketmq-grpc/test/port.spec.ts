@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { TestAuthority } from '../../rocketmq-core/testing/certificates.js';
 import { Gateway } from '../src/index.js';
 import { Bed } from './kit/bed.js';

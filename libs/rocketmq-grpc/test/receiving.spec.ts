@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Duplex, PassThrough } from 'node:stream';
-import { deferred, endpointOf, type Route } from 'rocketmq-core/gateway';
-import { PopMessage } from 'rocketmq-core/protocol';
-import { eventually } from 'rocketmq-core/testing';
+import { deferred } from 'rocketmq-core/internal/base';
+import { endpointOf, type Route } from 'rocketmq-core/internal/remoting';
+import { PopMessage } from 'rocketmq-core/internal/protocol';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { Bed } from './kit/bed.js';
 import { bodiesOf, type Delivered, handleOf, names, type RawClient, receiving, seconds, subscribing } from './kit/raw-client.js';
 

@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { Bed } from './kit/bed.js';
 import { bodiesOf, inSeconds, message, publishing, type RawClient } from './kit/raw-client.js';
 

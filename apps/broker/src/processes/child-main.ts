@@ -6,7 +6,7 @@ if (!process.connected) process.exit();
 // Terminals and systemd signal all processes at once, but only the parent knows the order in which they have to stop.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
 
-const [{ ChildServer }, { setV8Flags }] = await Promise.all([import('./child-server.js'), import('rocketmq-core/launch')]);
+const [{ ChildServer }, { setV8Flags }] = await Promise.all([import('./child-server.js'), import('rocketmq-core/internal/launch')]);
 setV8Flags();
 // With a callback, a send to a closed channel raises no error event.
 const server = new ChildServer((report, onSent) => void process.send?.(report, undefined, undefined, () => onSent?.()), process.env);

@@ -1,7 +1,8 @@
 import { createBroker, type Metric } from 'rocketmq-core/broker';
-import { boundedEntry, forEachInSlices, messageOf, SystemClock } from 'rocketmq-core/internal';
-import { type Logger, type LogLevel, managementAsks, type ProcessDoor } from 'rocketmq-core/service';
-import { BrokerHost, openGateway } from 'rocketmq-server/monitoring';
+import { boundedEntry, managementAsks, type ProcessDoor } from 'rocketmq-core/internal/service';
+import { forEachInSlices, SystemClock, type Logger, type LogLevel } from 'rocketmq-core/internal/runtime';
+import { messageOf } from 'rocketmq-core/internal/base';
+import { BrokerHost, openGateway } from 'rocketmq-server/internal/monitoring';
 import type { BrokerAppSettings } from '../broker-settings.js';
 import { migratedUsers } from '../migrated-users.js';
 import type { Report, Request } from './messages.js';
@@ -83,7 +84,7 @@ export class ChildServer {
 
   private async startGateway(config: BrokerAppSettings, brokerAddress: string): Promise<string | undefined> {
     this.logLevel = config.logLevel;
-    const { openSeparateHost } = await import('rocketmq-core/gateway');
+    const { openSeparateHost } = await import('rocketmq-core/internal/broker');
     const broker = await openSeparateHost(config, brokerAddress, this.logger);
     const gateway = await openGateway({ broker, config }, this.logger);
     this.stop = async (deadlineMs) => {

@@ -1,6 +1,6 @@
-import { replicaSettings } from 'rocketmq-core/broker';
-import { memoryLimit } from 'rocketmq-core/internal';
-import type { SettingTable } from 'rocketmq-core/service';
+import { replicaSettings } from 'rocketmq-core/internal/broker';
+import { memoryLimit } from 'rocketmq-core/internal/runtime';
+import type { SettingTable } from 'rocketmq-core/internal/base';
 import type { BrokerAppSettings } from '../broker-settings.js';
 import { listenPortOf } from './process-problem.js';
 import { brokerNameOf, foldersOf } from './store-folders.js';

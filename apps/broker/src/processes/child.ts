@@ -1,7 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
 import type { Metric } from 'rocketmq-core/broker';
-import { type Logger, OperationFailed } from 'rocketmq-core/service';
+import type { Logger } from 'rocketmq-core/internal/runtime';
+import { OperationFailed } from 'rocketmq-core/internal/base';
 import type { Command, Report, Request, Status } from './messages.js';
 
 /** A child whose event loop is blocked for this long counts as down. A single broker would fail its probes by not answering them. */

@@ -1,5 +1,6 @@
 import { createServer } from 'node:net';
-import { bind, messageOf, OperationFailed } from 'rocketmq-core/gateway';
+import { bind } from 'rocketmq-core/internal/remoting';
+import { messageOf, OperationFailed } from 'rocketmq-core/internal/base';
 import type { BrokerAppSettings } from '../broker-settings.js';
 import { portsOf } from './process-problem.js';
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { NodeFileSystem } from 'rocketmq-core/internal';
-import { OperationFailed } from 'rocketmq-core/service';
+import { NodeFileSystem } from 'rocketmq-core/internal/runtime';
+import { OperationFailed } from 'rocketmq-core/internal/base';
 import { BROKER_PROCESSES_MAX, type BrokerAppSettings } from '../broker-settings.js';
 import { brokerNameOf, foldersOf, hasStore } from './store-folders.js';
 

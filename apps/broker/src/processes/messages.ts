@@ -1,6 +1,7 @@
 // What the parent and a child send each other over Node's IPC channel. Settings travel this way too, so that no secret is on a command line.
 import type { Metric } from 'rocketmq-core/broker';
-import type { GrpcSettings, LogLevel } from 'rocketmq-core/service';
+import type { GrpcSettings } from 'rocketmq-core/internal/service';
+import type { LogLevel } from 'rocketmq-core/internal/runtime';
 import type { Health } from 'rocketmq-server/monitoring';
 import type { BrokerAppSettings } from '../broker-settings.js';
 

@@ -1,9 +1,11 @@
 import { dirname, join } from 'node:path';
 import { ClientInstance } from 'rocketmq-core/client';
-import { innerCredentials, Loop, outgoingTlsOptions, seedUsers } from 'rocketmq-core/gateway';
-import { messageOf, NodeFileSystem, SystemClock } from 'rocketmq-core/internal';
-import { isWriteable, SELF_TEST_TOPIC } from 'rocketmq-core/protocol';
-import type { Logger } from 'rocketmq-core/service';
+import { innerCredentials } from 'rocketmq-core/internal/auth';
+import { Loop, NodeFileSystem, SystemClock, type Logger } from 'rocketmq-core/internal/runtime';
+import { outgoingTlsOptions } from 'rocketmq-core/internal/remoting';
+import { seedUsers } from 'rocketmq-core/internal/broker';
+import { messageOf } from 'rocketmq-core/internal/base';
+import { isWriteable, SELF_TEST_TOPIC } from 'rocketmq-core/internal/protocol';
 import type { BrokerAppSettings } from '../broker-settings.js';
 import { hasStore } from './store-folders.js';
 

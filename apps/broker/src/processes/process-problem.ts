@@ -1,4 +1,4 @@
-import { vipPortOf } from 'rocketmq-core/gateway';
+import { vipPortOf } from 'rocketmq-core/internal/broker';
 import { brokerAppSettings, type BrokerAppSettings } from '../broker-settings.js';
 
 const PORT_STEP = 10;

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { OperationFailed } from 'rocketmq-core/service';
+import { OperationFailed } from 'rocketmq-core/internal/base';
 import { BROKER_PROCESSES_MAX, type BrokerAppSettings } from '../broker-settings.js';
 
 /** Further brokers keep their files inside the folders of the first one. A sibling folder could lie outside of a container's volume. */

@@ -1,8 +1,9 @@
 import type { Metric } from 'rocketmq-core/broker';
-import { accessOfBroker, waitAtMost } from 'rocketmq-core/gateway';
-import { countdown, SystemClock } from 'rocketmq-core/internal';
-import { controllerMetrics, type ControllerStatus, type NameServer } from 'rocketmq-core/namesrv';
-import { type GrpcSettings, type Logger, managementAsks } from 'rocketmq-core/service';
+import { accessOfBroker } from 'rocketmq-core/internal/broker';
+import { countdown, SystemClock, waitAtMost, type Logger } from 'rocketmq-core/internal/runtime';
+import type { ControllerStatus, NameServer } from 'rocketmq-core/namesrv';
+import { controllerMetrics } from 'rocketmq-core/internal/namesrv';
+import { managementAsks, type GrpcSettings } from 'rocketmq-core/internal/service';
 import type { Health } from 'rocketmq-server/monitoring';
 import type { BrokerAppSettings } from '../broker-settings.js';
 import type { Host } from '../host.js';

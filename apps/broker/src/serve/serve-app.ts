@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs';
 import type { ClientOptions } from 'rocketmq-core/client';
-import { addressOf, outgoingTlsOptions } from 'rocketmq-core/gateway';
-import { messageOf, NodeFileSystem } from 'rocketmq-core/internal';
+import { addressOf } from 'rocketmq-core/internal/broker';
+import { outgoingTlsOptions } from 'rocketmq-core/internal/remoting';
+import { messageOf, OperationFailed } from 'rocketmq-core/internal/base';
+import { NodeFileSystem, type Logger } from 'rocketmq-core/internal/runtime';
 import type { NamesrvConfig } from 'rocketmq-core/namesrv';
-import { type Logger, OperationFailed, type ProcessDoor, runProgram, tlsInEffect } from 'rocketmq-core/service';
-import { openLogger, readCommandLine } from 'rocketmq-server/program';
+import { runProgram, tlsInEffect, type ProcessDoor } from 'rocketmq-core/internal/service';
+import { openLogger, readCommandLine } from 'rocketmq-server/internal/program';
 import { buildBroker, type RunningConsole, STOP_TIMEOUT_MS } from '../broker-service.js';
 import { createInnerNamesrv, fileInStore, innerNamesrvConfig } from '../inner-namesrv.js';
 import { serveProblem, serveSettings, type ServeSettings } from './serve-settings.js';

@@ -1,6 +1,6 @@
-import { isLoopback } from 'rocketmq-core/gateway';
-import { applicationFeatures } from 'rocketmq-core/internal';
-import { int, type SettingsOf, text } from 'rocketmq-core/service';
+import { isLoopback } from 'rocketmq-core/internal/remoting';
+import { applicationFeatures } from 'rocketmq-core/internal/service';
+import { int, text, type SettingsOf } from 'rocketmq-core/internal/base';
 import { brokerProblem } from '../broker-service.js';
 import { brokerAppSettings } from '../broker-settings.js';
 import { withFallbacks } from '../inner-namesrv.js';

@@ -4,7 +4,7 @@ import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ClientInstance } from 'rocketmq-core/client';
-import { eventually, freeListenPort } from 'rocketmq-core/testing';
+import { eventually, freeListenPort } from 'rocketmq-core/internal/testing';
 import { tethered } from '../../../../libs/rocketmq-core/test/kit/tethered.js';
 
 const repository = resolve(import.meta.dirname, '../../../..');

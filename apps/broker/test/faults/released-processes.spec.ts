@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import * as broker from 'rocketmq-core/broker';
 import * as client from 'rocketmq-core/client';
 import * as namesrv from 'rocketmq-core/namesrv';
-import * as testing from 'rocketmq-core/testing';
+import * as testing from 'rocketmq-core/internal/testing';
 import { tethered } from '../../../../libs/rocketmq-core/test/kit/tethered.js';
 import { unpackFolder } from '../../../../tools/capture-release/folder-image.mjs';
 import { observeProcesses, type ProcessesRecord } from '../../../../tools/capture-release/observe-processes.mjs';

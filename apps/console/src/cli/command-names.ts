@@ -1,5 +1,5 @@
 import { type Command, CommanderError } from 'commander';
-import { nearestName } from 'rocketmq-core/client';
+import { nearestName } from 'rocketmq-core/internal/base';
 import { UsageError } from './definition/errors.js';
 import { firstWords, secondWordsOf, shortNames, shortNamesHelp } from './short-names.js';
 

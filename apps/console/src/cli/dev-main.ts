@@ -1,4 +1,4 @@
-import type { ProcessDoor } from 'rocketmq-core/service';
+import type { ProcessDoor } from 'rocketmq-core/internal/service';
 import { runDevProgram } from './dev-program.js';
 
 const { argv, env, stdout, stderr } = process;

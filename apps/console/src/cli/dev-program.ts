@@ -2,10 +2,12 @@ import { isIPv6 } from 'node:net';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { CommanderError } from 'commander';
-import { isLoopback, OperationFailed } from 'rocketmq-core/client';
-import { type ProcessDoor, withoutFlagValue } from 'rocketmq-core/service';
-import type { DevOptions } from 'rocketmq-server/dev';
-import { messageOf, UsageError } from './definition/errors.js';
+import { OperationFailed } from 'rocketmq-core/client';
+import { isLoopback } from 'rocketmq-core/internal/remoting';
+import { withoutFlagValue, type ProcessDoor } from 'rocketmq-core/internal/service';
+import type { DevOptions } from 'rocketmq-server/internal/dev';
+import { UsageError } from './definition/errors.js';
+import { messageOf } from 'rocketmq-core/internal/base';
 import { devCommand, type DevFlags } from './dev-command.js';
 import { ExitCode, exitCodeOf } from './execute.js';
 import { startConsole } from '../server/index.js';
@@ -14,7 +16,7 @@ import { startConsole } from '../server/index.js';
 export async function runDevProgram(door: ProcessDoor): Promise<number> {
   try {
     const options = devOptionsOf(parseFlags(door));
-    const { runDev } = await import('rocketmq-server/dev').catch(explainMissingServers);
+    const { runDev } = await import('rocketmq-server/internal/dev').catch(explainMissingServers);
     await runDev(options, door);
     return ExitCode.done;
   } catch (error) {

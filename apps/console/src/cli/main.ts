@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { launch } from 'rocketmq-core/launch';
+import { launch } from 'rocketmq-core/internal/launch';
 
 const interrupt = new AbortController();
 const signals = ['SIGINT', 'SIGTERM'] as const;

@@ -4,10 +4,10 @@ import {
   isInvalidInput,
   isNoPermission,
   isOperationFailed,
-  ResponseCode,
   type ResultNotice,
   type WithNotices,
 } from 'rocketmq-core/client';
+import { ResponseCode } from 'rocketmq-core/internal/protocol';
 import type { ErrorCode, Failure, Problem } from '../api/index.js';
 
 /** Refuses an HTTP request. The viewer sees the message. */

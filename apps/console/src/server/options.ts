@@ -1,4 +1,6 @@
-import { type ClientOptions, type Clock, InvalidInput, type Logger, switchOption, SystemClock } from 'rocketmq-core/client';
+import { type ClientOptions, type Clock, InvalidInput, type Logger } from 'rocketmq-core/client';
+import { switchOption } from 'rocketmq-core/internal/client';
+import { SystemClock } from 'rocketmq-core/internal/runtime';
 import { z } from 'zod';
 import type { MountedOutbox } from './mounted-outbox.js';
 import { webFolder } from './web-folder.cjs';

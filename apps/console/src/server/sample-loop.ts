@@ -1,4 +1,4 @@
-import { Loop } from 'rocketmq-core/client';
+import { Loop } from 'rocketmq-core/internal/runtime';
 import type { Access } from './access/access.js';
 import type { ConsoleSettings } from './options.js';
 

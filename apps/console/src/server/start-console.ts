@@ -1,7 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, isIPv6 } from 'node:net';
-import { detached, InvalidInput, isLoopback, OperationFailed, switchOption } from 'rocketmq-core/client';
+import { InvalidInput, OperationFailed } from 'rocketmq-core/client';
+import { detached } from 'rocketmq-core/internal/runtime';
+import { isLoopback } from 'rocketmq-core/internal/remoting';
+import { switchOption } from 'rocketmq-core/internal/client';
 import { createConsole } from './create-console.js';
 import type { ConsoleOptions } from './options.js';
 

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import type { BrokerConfig } from 'rocketmq-core/broker';
-import { type AdminClient, type ClientInstance, dlqTopic, type Producer, retryTopic, type SendResult } from 'rocketmq-core/client';
-import { RegisterBroker } from 'rocketmq-core/protocol';
-import { eventually } from 'rocketmq-core/testing';
+import type { AdminClient, ClientInstance, Producer, SendResult } from 'rocketmq-core/client';
+import { dlqTopic, RegisterBroker, retryTopic } from 'rocketmq-core/internal/protocol';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { TestClient } from '../../../../libs/rocketmq-core/test/broker/broker-fixture.js';
 import { runLine } from '../cli/terminal.js';
 import type { ApiClient } from '../server/api-client.js';

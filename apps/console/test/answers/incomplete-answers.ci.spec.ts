@@ -1,6 +1,6 @@
 // Every command and route that reads meets a denied topic, an oversized result and a silent broker, and has to say what its answer lacks.
-import { dlqTopic } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { dlqTopic } from 'rocketmq-core/internal/protocol';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { inputs, type PartialResult, type Route } from '../../src/api/index.js';
 import { commandGroups } from '../../src/cli/commands/command-groups.js';
 import type { ApiClient } from '../server/api-client.js';

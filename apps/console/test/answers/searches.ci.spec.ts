@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import type { Row } from '../cli/terminal.js';
 import { AnswerBed, group, HOUR_MS, queue, support, topic } from './answer-bed.js';
 

@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 import type { Browser, Locator } from 'playwright-core';
 import { Broker } from 'rocketmq-core/broker';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { freeListenPort, MemoryFileSystem } from 'rocketmq-core/testing';
+import { freeListenPort, MemoryFileSystem } from 'rocketmq-core/internal/testing';
 import { ourConf } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
 import { launchBrowser } from '../../../../tools/peers/browser.mjs';
 import { type RunningConsole, startConsole } from '../../src/index.js';

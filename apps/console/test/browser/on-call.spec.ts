@@ -18,7 +18,7 @@ import pg from 'pg';
 import type { Browser } from 'playwright-core';
 import * as prometheus from 'prom-client';
 import { ClientInstance } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { ifLong, itInLongSet } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
 import { launchBrowser } from '../../../../tools/peers/browser.mjs';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { Browser, BrowserContextOptions, Locator, Request } from 'playwright-core';
 import { Broker, type ReplicaConfig } from 'rocketmq-core/broker';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { freeListenPort } from 'rocketmq-core/testing';
+import { freeListenPort } from 'rocketmq-core/internal/testing';
 import { type Cluster, ourConf, servers } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
 import { launchBrowser } from '../../../../tools/peers/browser.mjs';
 import { createConsole, startConsole } from '../../src/index.js';

@@ -2,7 +2,7 @@ import axe from 'axe-core';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 
 export const webRoot = fileURLToPath(new URL('../../dist/web', import.meta.url));
 const screenshots = fileURLToPath(new URL('../../../../artifacts/console/', import.meta.url));

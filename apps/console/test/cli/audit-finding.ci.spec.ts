@@ -3,7 +3,7 @@ import type { INestApplicationContext } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { RocketMQConnection, RocketMQListenerRegistry, RocketMQTemplate } from 'nest-rocketmq';
 import { RocketMQTestingModule } from 'nest-rocketmq/testing';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { startConsole } from '../../src/index.js';
 import { ApiClient } from '../server/api-client.js';
 import { jsonRows } from './terminal.js';

@@ -2,9 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Broker, Replica } from 'rocketmq-core/broker';
-import { type AdminClient, ClientInstance, dlqTopic, isOperationFailed, type Producer, retryTopic } from 'rocketmq-core/client';
+import { type AdminClient, ClientInstance, isOperationFailed, type Producer } from 'rocketmq-core/client';
+import { dlqTopic, retryTopic } from 'rocketmq-core/internal/protocol';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { eventually, freeListenPort, MemoryFileSystem, SeededRandom } from 'rocketmq-core/testing';
+import { eventually, freeListenPort, MemoryFileSystem, SeededRandom } from 'rocketmq-core/internal/testing';
 import { credentials, login, secured } from './metadata-fill.js';
 import { runLine } from './terminal.js';
 

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { jest } from '@jest/globals';
-import { isNoPermission, retryTopic } from 'rocketmq-core/client';
+import { isNoPermission } from 'rocketmq-core/client';
+import { retryTopic } from 'rocketmq-core/internal/protocol';
 import { commandGroups } from '../../src/cli/commands/command-groups.js';
 import { type BrokerName, brokerNames, ChangeBed, queueOn } from './change-bed.js';
 

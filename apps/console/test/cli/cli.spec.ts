@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { Broker, type BrokerConfig } from 'rocketmq-core/broker';
-import { ClientInstance, retryTopic } from 'rocketmq-core/client';
+import { ClientInstance } from 'rocketmq-core/client';
+import { retryTopic } from 'rocketmq-core/internal/protocol';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { eventually, freeListenPort, MemoryFileSystem } from 'rocketmq-core/testing';
+import { eventually, freeListenPort, MemoryFileSystem } from 'rocketmq-core/internal/testing';
 import stringWidth from 'string-width';
 import { TestAuthority } from '../../../../libs/rocketmq-core/testing/certificates.js';
 import { jsonRows, runLine, type RunOptions } from './terminal.js';

@@ -1,4 +1,4 @@
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { Cluster } from '../../../../libs/rocketmq-core/test/client/cluster.js';
 import { shortNames } from '../../src/cli/short-names.js';
 import { jsonRows, runLine, type RunOptions } from './terminal.js';

@@ -1,8 +1,8 @@
 import { Broker } from 'rocketmq-core/broker';
 import { ClientInstance, type Producer, type PushConsumerOptions } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { DeleteExpiredCommitlog } from 'rocketmq-core/protocol';
-import { eventually, MemoryFileSystem } from 'rocketmq-core/testing';
+import { DeleteExpiredCommitlog } from 'rocketmq-core/internal/protocol';
+import { eventually, MemoryFileSystem } from 'rocketmq-core/internal/testing';
 import { jsonRows, runLine } from './terminal.js';
 
 const SEGMENT_SIZE = 1 << 16;

@@ -1,5 +1,5 @@
 import type { ClientInstance } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 
 export const credentials = { accessKey: 'admin', secretKey: 'secret-of-admin' };
 export const login = { ROCKETMQ_ACCESS_KEY: credentials.accessKey, ROCKETMQ_SECRET_KEY: credentials.secretKey };

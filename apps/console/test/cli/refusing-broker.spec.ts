@@ -1,7 +1,7 @@
 import { Broker, type ReplicaConfig } from 'rocketmq-core/broker';
 import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { eventually, freeListenPort, MemoryFileSystem } from 'rocketmq-core/testing';
+import { eventually, freeListenPort, MemoryFileSystem } from 'rocketmq-core/internal/testing';
 import { jsonRows, runLine } from './terminal.js';
 
 const SEGMENT_SIZE = 1 << 16;

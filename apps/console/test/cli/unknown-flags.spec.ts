@@ -1,6 +1,6 @@
 import { runServe } from 'rocketmq-broker/dist/serve/index.js';
-import type { ProcessDoor } from 'rocketmq-core/service';
-import { ScriptedProcess } from 'rocketmq-core/testing';
+import type { ProcessDoor } from 'rocketmq-core/internal/service';
+import { ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { runBroker } from '../../../broker/src/broker-app.js';
 import { runNamesrv } from '../../../namesrv/src/namesrv-app.js';
 import { runDevProgram } from '../../src/cli/dev-program.js';

@@ -1,6 +1,6 @@
 import { Broker } from 'rocketmq-core/broker';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { eventually, MemoryFileSystem } from 'rocketmq-core/testing';
+import { eventually, MemoryFileSystem } from 'rocketmq-core/internal/testing';
 import { jsonRows } from './terminal.js';
 
 const servers: (Broker | NameServer)[] = [];

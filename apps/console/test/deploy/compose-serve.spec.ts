@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { runServe } from 'rocketmq-broker/dist/serve/index.js';
-import { freeListenPort, ScriptedProcess } from 'rocketmq-core/testing';
+import { freeListenPort, ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { generate } from 'selfsigned';
 import { startConsole } from '../../src/server/index.js';
 import { ApiClient } from '../server/api-client.js';

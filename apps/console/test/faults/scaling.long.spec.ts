@@ -1,6 +1,6 @@
 // From one broker to three and back, by the two commands alone, while messages of every kind flow.
 import type { ClientInstance, PushConsumerOptions, ReceivedMessage } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { Cluster } from '../../../../libs/rocketmq-core/test/client/cluster.js';
 import { sizes } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
 import { credentials, login, secured } from '../cli/metadata-fill.js';

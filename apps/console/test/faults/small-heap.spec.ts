@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { eventually, freeListenPort } from 'rocketmq-core/testing';
+import { eventually, freeListenPort } from 'rocketmq-core/internal/testing';
 import { Cluster } from '../../../../libs/rocketmq-core/test/client/cluster.js';
 import { tethered } from '../../../../libs/rocketmq-core/test/kit/tethered.js';
 

@@ -1,7 +1,7 @@
 import { createBroker } from 'rocketmq-core/broker';
 import { type AdminClient, ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { eventually, freeListenPort, MemoryFileSystem } from 'rocketmq-core/testing';
+import { eventually, freeListenPort, MemoryFileSystem } from 'rocketmq-core/internal/testing';
 import type { ClusterKind } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
 import { startJavaBroker } from '../../../../libs/rocketmq-core/test/kit/java-cluster.js';
 import { userProviders } from '../../../../libs/rocketmq-core/test/kit/java-secured-cluster.js';

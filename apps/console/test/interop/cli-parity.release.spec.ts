@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { jest } from '@jest/globals';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { servers } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
 import { commandGroups } from '../../src/cli/commands/command-groups.js';
 import { deadLetterCommands } from '../../src/cli/commands/dead-letters.js';

@@ -1,9 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ClientInstance, isNoPermission, SystemClock } from 'rocketmq-core/client';
-import { RequestCode } from 'rocketmq-core/protocol';
-import { eventually } from 'rocketmq-core/testing';
+import { ClientInstance, isNoPermission } from 'rocketmq-core/client';
+import { SystemClock } from 'rocketmq-core/internal/runtime';
+import { RequestCode } from 'rocketmq-core/internal/protocol';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { type SecuredCluster, startSecuredCluster, users } from '../../../../libs/rocketmq-core/test/kit/java-secured-cluster.js';
 import { type RunningConsole, startConsole } from '../../src/index.js';
 import { isGranted } from '../../src/server/access/viewer-rights.js';

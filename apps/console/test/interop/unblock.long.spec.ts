@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
 import { ClientInstance } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { type SecuredCluster, startSecuredCluster, users } from '../../../../libs/rocketmq-core/test/kit/java-secured-cluster.js';
 import { type RunningConsole, startConsole } from '../../src/index.js';
 import { ApiClient } from '../server/api-client.js';

@@ -1,5 +1,5 @@
 import type { ClientInstance } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { ConsoleFixture } from './console-fixture.js';
 
 let fixture: ConsoleFixture;

@@ -1,5 +1,5 @@
 import type { AdminClient, ClientInstance, ReceivedMessage } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { jsonRows } from '../cli/terminal.js';
 import type { ApiClient } from './api-client.js';
 import { ConsoleFixture } from './console-fixture.js';

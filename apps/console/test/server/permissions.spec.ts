@@ -1,5 +1,5 @@
 import { ClientInstance } from 'rocketmq-core/client';
-import { RequestCode } from 'rocketmq-core/protocol';
+import { RequestCode } from 'rocketmq-core/internal/protocol';
 import type { Action, Input } from '../../src/api/index.js';
 import { ApiClient } from './api-client.js';
 import { ConsoleFixture, root, withLogin } from './console-fixture.js';

@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 import { Socket } from 'node:net';
 import { ClientInstance, type ClientOptions, type OutgoingMessage, type PushConsumerOptions } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import type { Story } from '../../src/api/index.js';
 import { readStory } from '../../src/server/routes/story.js';
 import type { Traffic } from '../browser/traffic.js';

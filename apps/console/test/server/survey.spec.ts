@@ -1,5 +1,5 @@
 import { EventEmitter, once } from 'node:events';
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { ReadCache } from '../../src/server/cluster/read-cache.js';
 import { Survey } from '../../src/server/cluster/survey.js';
 

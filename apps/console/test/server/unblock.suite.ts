@@ -1,5 +1,5 @@
 import type { ClientInstance, PushConsumerOptions, ReceivedMessage } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import type { ApiClient } from './api-client.js';
 
 type Mode = Pick<PushConsumerOptions, 'orderBy' | 'loadBalancing'>;

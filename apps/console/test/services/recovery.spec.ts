@@ -2,7 +2,7 @@ import { Logger } from '@nestjs/common';
 import { EmbeddedRocketMQ } from 'nest-rocketmq/embedded';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { freeListenPort } from 'rocketmq-core/testing';
+import { freeListenPort } from 'rocketmq-core/internal/testing';
 import { ifLong } from '../../../../libs/rocketmq-core/test/kit/sizes.js';
 import { recoveryProcedures, type RecoveryCluster } from './recovery.suite.js';
 

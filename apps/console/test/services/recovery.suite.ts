@@ -3,7 +3,7 @@ import { Ack, Retry } from 'nest-rocketmq';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { MySql } from '../../../../libs/rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { jsonRows, runLine } from '../cli/terminal.js';

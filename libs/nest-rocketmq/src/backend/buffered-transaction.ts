@@ -1,15 +1,15 @@
 // What the backends without savepoints share. Their sends and hooks wait in memory, so that those of an inner transaction can be undone alone.
 import { Logger } from '@nestjs/common';
 import type { Clock } from 'rocketmq-core/client';
-import { bindToCaller, type DatabaseScope } from '../async-storages.js';
+import { bindToCaller, type DatabaseScope } from '../common/async-storages.js';
 import { outsideUnjoined } from '../connection/send-scope.js';
-import { TransactionEndedError } from '../errors.js';
+import { TransactionEndedError } from '../common/errors.js';
 import type { OutboxMessage } from '../outbox/outbox-store.js';
 import { causeText } from '../supervision/driver-errors.js';
 import { runEndHooks, type EndHook } from '../unit-of-work/end-hooks.js';
 import { TransactionState, type Phase } from '../unit-of-work/transaction-state.js';
 import { turnAssigner } from '../unit-of-work/unit-of-work.js';
-import { logText } from '../log-text.js';
+import { logText } from '../common/log-text.js';
 
 /** A transaction, or an inner transaction within it. */
 export interface BufferedLevel<Transaction = BufferedTransaction> {

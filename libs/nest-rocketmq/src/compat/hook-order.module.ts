@@ -9,7 +9,7 @@ import {
   type OnModuleInit,
 } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
-import { ListenerConfigurationError } from '../errors.js';
+import { ListenerConfigurationError } from '../common/errors.js';
 
 type ShutdownHooks = OnModuleDestroy & Partial<OnApplicationShutdown>;
 

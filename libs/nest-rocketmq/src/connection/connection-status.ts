@@ -1,6 +1,6 @@
 import type { Reachability } from 'rocketmq-core/client';
 import { BehaviorSubject, distinctUntilChanged, type Observable } from 'rxjs';
-import { asError } from '../errors.js';
+import { asError } from '../common/errors.js';
 
 /** The phases of a connection. */
 export type ConnectionPhase = 'created' | 'connecting' | 'connected' | 'draining' | 'stopped' | 'crashed';

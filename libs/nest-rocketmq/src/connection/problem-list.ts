@@ -1,8 +1,9 @@
-import { type ApplicationProblem, type Clock, withoutPasswords } from 'rocketmq-core/client';
+import type { ApplicationProblem, Clock } from 'rocketmq-core/client';
+import { withoutPasswords } from 'rocketmq-core/internal/base';
 import { causeText } from '../supervision/driver-errors.js';
 import type { StoreSupervisor } from '../supervision/store-supervisor.js';
 import type { OutboxBacklog } from '../supervision/supervised-store.js';
-import { within } from '../within.js';
+import { within } from 'rocketmq-core/internal/runtime';
 import type { ConnectionStatus } from './connection-status.js';
 
 /** Consoles ask every consumer of a process again and again, and each measurement scans the outbox table. */
@@ -55,7 +56,10 @@ export class ProblemList {
   async reportFor(group: string): Promise<readonly ApplicationProblem[]> {
     const nowMs = this.clock.monotonic();
     if (this.measurement === undefined || this.measurement.untilMs <= nowMs)
-      this.measurement = { done: within(this.clock, REPORT_WAIT_MS, this.read()).catch(() => undefined), untilMs: nowMs + REUSE_MS };
+      this.measurement = {
+        done: within(this.read(), { clock: this.clock, timeoutMs: REPORT_WAIT_MS }).catch(() => undefined),
+        untilMs: nowMs + REUSE_MS,
+      };
     await this.measurement.done;
     return this.listWith(this.ofOutbox).filter((problem) => (problem.group ?? group) === group);
   }

@@ -1,5 +1,5 @@
 import { jest } from '@jest/globals';
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { DRAIN_TIMEOUT_MS } from '../rocketmq.options.js';
 import { RocketMQConnection } from './rocketmq.connection.js';
 

@@ -1,7 +1,7 @@
 // A RocketMQClient may have a connection of its own, which knows no database. So a sender finds the open transactions through its async context.
 import type { OutgoingMessage, SendOptions, SendResult } from 'rocketmq-core/client';
 import type { RocketMQConnection } from './rocketmq.connection.js';
-import { sharedStorage } from '../async-storages.js';
+import { sharedStorage } from '../common/async-storages.js';
 
 export interface JoinedMessage {
   /** The message as the interceptors have left it. */

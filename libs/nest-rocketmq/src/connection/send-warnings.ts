@@ -1,6 +1,6 @@
 import { Logger } from '@nestjs/common';
 import type { SendOptions } from 'rocketmq-core/client';
-import { warnUnlessSilenced } from '../heuristic-warnings.js';
+import { warnUnlessSilenced } from '../common/heuristic-warnings.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
 import type { RocketMQConnectionOptions } from '../rocketmq.options.js';
 import type { Encoded, OutgoingAbout } from '../topics/codec.js';

@@ -1,4 +1,5 @@
-import { CallRefused, SystemClock } from 'rocketmq-core/client';
+import { CallRefused } from 'rocketmq-core/client';
+import { SystemClock } from 'rocketmq-core/internal/runtime';
 import type { StartupMode } from '../rocketmq.options.js';
 import { Startup } from './startup.js';
 

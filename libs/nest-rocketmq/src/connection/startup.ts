@@ -1,5 +1,6 @@
-import { type Clock, detached, isCallRefused, isInvalidInput, isNoPermission, isOperationFailed, sleep } from 'rocketmq-core/client';
-import { isMissingTopics } from '../errors.js';
+import { type Clock, isCallRefused, isInvalidInput, isNoPermission, isOperationFailed } from 'rocketmq-core/client';
+import { detached, sleep } from 'rocketmq-core/internal/runtime';
+import { isMissingTopics } from '../common/errors.js';
 import type { StartupMode } from '../rocketmq.options.js';
 
 export interface StartupParts {

@@ -1,10 +1,11 @@
+import { messageOf } from 'rocketmq-core/internal/base';
 import { Logger } from '@nestjs/common';
 import { OperationFailed } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { warnAboutClientOptions } from '../connection/checked-options.js';
 import { Startup } from '../connection/startup.js';
 import { provision } from '../connection/provisioner.js';
-import { ListenerConfigurationError } from '../errors.js';
+import { ListenerConfigurationError } from '../common/errors.js';
 import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
 import { STARTUP_TIMEOUT_MS } from '../rocketmq.options.js';
 import { problemsOfGroup } from './group-problems.js';
@@ -12,8 +13,6 @@ import { GroupRunner } from './group-runner.js';
 import { startTogether } from './start-together.js';
 
 type Phase = 'waiting' | 'running' | 'drained';
-
-const messageOf = (error: unknown) => (error instanceof Error ? error.message : String(error));
 
 /** Starts, changes and stops the consumers of one connection: one consumer for each group. */
 export class ConsumerOrchestrator {

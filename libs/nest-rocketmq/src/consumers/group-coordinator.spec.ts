@@ -1,5 +1,6 @@
-import { bySql, retryTopic } from 'rocketmq-core/client';
-import { ListenerConflictError } from '../errors.js';
+import { bySql } from 'rocketmq-core/client';
+import { retryTopic } from 'rocketmq-core/internal/protocol';
+import { ListenerConflictError } from '../common/errors.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
 import { planGroup } from './group-coordinator.js';
 

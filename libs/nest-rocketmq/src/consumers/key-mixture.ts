@@ -1,5 +1,6 @@
-import { shardingKeyOf, type ReceivedMessage } from 'rocketmq-core/client';
-import { warnUnlessSilenced, type WarningOptions } from '../heuristic-warnings.js';
+import type { ReceivedMessage } from 'rocketmq-core/client';
+import { shardingKeyOf } from 'rocketmq-core/internal/protocol';
+import { warnUnlessSilenced, type WarningOptions } from '../common/heuristic-warnings.js';
 
 /**
  * Reports a topic that has messages with and without a sharding key, in a group with `orderBy: 'key'`. A Java producer chooses the queue by a key

@@ -1,4 +1,5 @@
-import { isNoPermission, retryTopic, type RateLimit } from 'rocketmq-core/client';
+import { isNoPermission, type RateLimit } from 'rocketmq-core/client';
+import { retryTopic } from 'rocketmq-core/internal/protocol';
 import type { AuditOptions, AuditReport } from './audit/audit-report.js';
 import { auditGroup } from './audit/group-audit.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';

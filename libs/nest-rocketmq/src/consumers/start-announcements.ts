@@ -1,5 +1,5 @@
 import { Logger } from '@nestjs/common';
-import { warnUnlessSilenced, WILDCARD, type WarningOptions } from '../heuristic-warnings.js';
+import { warnUnlessSilenced, WILDCARD, type WarningOptions } from '../common/heuristic-warnings.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
 import type { ListenerSettings } from '../listener/listener-options.js';

@@ -1,7 +1,8 @@
 import { Logger } from '@nestjs/common';
-import { Loop, type Timer } from 'rocketmq-core/client';
+import type { Timer } from 'rocketmq-core/client';
+import { Loop } from 'rocketmq-core/internal/runtime';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import { coreLogger } from '../core-logger.js';
+import { coreLogger } from '../telemetry/core-logger.js';
 import { DEFAULT_CONNECTION } from '../rocketmq.tokens.js';
 import type { ListenerExplorer } from './listener.explorer.js';
 

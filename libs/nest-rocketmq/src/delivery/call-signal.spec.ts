@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { FakeClock } from 'rocketmq-core/testing';
-import { HandlerTimeoutError } from '../errors.js';
+import { FakeClock } from 'rocketmq-core/internal/testing';
+import { HandlerTimeoutError } from '../common/errors.js';
 import { CallSignal } from './call-signal.js';
 
 describe.each([

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { Clock } from 'rocketmq-core/client';
-import { HandlerTimeoutError } from '../errors.js';
+import { HandlerTimeoutError } from '../common/errors.js';
 import type { EndpointCall } from '../listener/listener-endpoint.js';
 
 type Task = () => Promise<unknown>;

@@ -1,8 +1,9 @@
-import { attemptOf, type NextDelivery, type ReceivedMessage } from 'rocketmq-core/client';
-import { errorText, errorTypeOf } from '../errors.js';
+import type { NextDelivery, ReceivedMessage } from 'rocketmq-core/client';
+import { attemptOf } from 'rocketmq-core/internal/client';
+import { errorText, errorTypeOf } from '../common/errors.js';
 import type { DeliveryEnd } from '../listener/outcome-table.js';
 import type { LimitedLog } from '../telemetry/limited-log.js';
-import { shownError } from '../query-errors.js';
+import { shownError } from '../common/query-errors.js';
 
 /**
  * What becomes of a message whose delivery failed. `consumed`: its requester gets the error, or a retry policy accepts it. `afterMs` is undefined

@@ -1,8 +1,9 @@
 // The key of a message is stored only if the message is consumed, and a message fails only in a call of its own or by an outcome that clearly
 // refers to it. A message that merely shared a failed call goes back to the consumer, which delivers it again without counting an attempt.
-import { young } from 'rocketmq-core/base';
-import { attemptOf, type ReceivedMessage } from 'rocketmq-core/client';
-import { errorText, HandlerTimeoutError } from '../errors.js';
+import { young } from 'rocketmq-core/internal/base';
+import type { ReceivedMessage } from 'rocketmq-core/client';
+import { attemptOf } from 'rocketmq-core/internal/client';
+import { errorText, HandlerTimeoutError } from '../common/errors.js';
 import type { BatchWork, KeyState } from '../idempotency/batch-store.js';
 import type { IdempotencyEntry } from '../idempotency/idempotency-store.js';
 import type { IdempotentCall } from '../idempotency/idempotent-call.js';

@@ -3,8 +3,7 @@ import { isNativeError } from 'node:util/types';
 import { RpcException } from '../compat/microservices.js';
 import type { ReplyMessage } from 'rocketmq-core/client';
 import type { CallState } from '../listener/call-state.js';
-import { STREAM_PROPERTY } from './reply-stream.js';
-import { queryErrorText, withoutQuotedValues } from '../query-errors.js';
+import { queryErrorText, withoutQuotedValues } from '../common/query-errors.js';
 
 /** This property marks a reply with an error instead of a result. Clients in other languages see an ordinary reply. */
 export const ERROR_PROPERTY = 'NEST_REPLY_ERROR';
@@ -28,11 +27,7 @@ export function errorOfReply({ body, properties }: Pick<ReplyMessage, 'body' | '
 
 /** The error in a reply, as a client of Nest's own transports gets it; undefined for a reply with a result. */
 export function nestErrorOfReply({ body, properties }: Pick<ReplyMessage, 'body' | 'properties'>): { readonly error: unknown } | undefined {
-  if (!properties.has(ERROR_PROPERTY)) return undefined;
-  if (properties.has(STREAM_PROPERTY)) return { error: JSON.parse(body.toString('utf8')) };
-  // A server of release 0.4.0 or earlier has wrapped the content of the exception.
-  const error = parsed(body);
-  return { error: (error as Partial<ReplyError>).data ?? error };
+  return properties.has(ERROR_PROPERTY) ? { error: JSON.parse(body.toString('utf8')) } : undefined;
 }
 
 function parsed(body: Buffer): object | string {

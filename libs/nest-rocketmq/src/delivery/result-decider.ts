@@ -1,8 +1,9 @@
 import { Logger } from '@nestjs/common';
-import { young } from 'rocketmq-core/base';
-import { attemptOf, expectsReply, isOperationFailed, type ConsumeResult, type ReceivedMessage } from 'rocketmq-core/client';
+import { young } from 'rocketmq-core/internal/base';
+import { expectsReply, isOperationFailed, type ConsumeResult, type ReceivedMessage } from 'rocketmq-core/client';
+import { attemptOf } from 'rocketmq-core/internal/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import { asError, errorText } from '../errors.js';
+import { asError, errorText } from '../common/errors.js';
 import { ApparentFailures } from '../listener/apparent-failure.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
 import { outcomeTable, type DeliveryEnd, type RequestEnd } from '../listener/outcome-table.js';
@@ -13,8 +14,8 @@ import { batchOutcomes, resultOf, type CallResult, type ReturnedResult, type Thr
 import type { DeliveryResult } from './delivery-result.js';
 import { failureHint } from './failure-hint.js';
 import { FailureLog, type Consequence } from './failure-log.js';
-import { shownError, withQueryCause } from '../query-errors.js';
-import { logStack } from '../log-text.js';
+import { shownError, withQueryCause } from '../common/query-errors.js';
+import { logStack } from '../common/log-text.js';
 
 const endOf = { ack: 'returned Ack', retry: 'returned Retry', reject: 'returned Reject' } as const;
 

@@ -1,5 +1,6 @@
 import { type BrokerHealth, Replica, type ReplicaOptions } from 'rocketmq-core/broker';
-import { OperationFailed, sleep, SystemClock } from 'rocketmq-core/client';
+import { OperationFailed } from 'rocketmq-core/client';
+import { sleep, SystemClock } from 'rocketmq-core/internal/runtime';
 
 const POLL_MS = 20;
 const TIMEOUT_MS = 60_000;

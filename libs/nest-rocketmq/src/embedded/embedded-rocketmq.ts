@@ -1,28 +1,23 @@
 import type { OnApplicationShutdown } from '@nestjs/common';
 import { Broker, type BrokerConfig, type BrokerOptions } from 'rocketmq-core/broker';
-import {
-  ClientInstance,
-  type ClientOptions,
-  type Credentials,
-  InvalidInput,
-  OperationFailed,
-  SystemClock,
-  parseSwitch,
-  sleep,
-} from 'rocketmq-core/client';
+import { ClientInstance, type ClientOptions, type Credentials, InvalidInput, OperationFailed } from 'rocketmq-core/client';
+import { sleep, SystemClock } from 'rocketmq-core/internal/runtime';
+import { numberOption, parseSwitch } from 'rocketmq-core/internal/client';
 import type { NameServer } from 'rocketmq-core/namesrv';
-import { withGrpcEndpoint } from 'rocketmq-core/service';
+import { withGrpcEndpoint } from 'rocketmq-core/internal/service';
 import type { Gateway } from 'rocketmq-grpc';
 import { type Application, plannersOf } from '../plan/cluster-planner.js';
-import { coreLogger } from '../core-logger.js';
+import { coreLogger } from '../telemetry/core-logger.js';
 import { EmbeddedReplicaSet } from './embedded-replica-set.js';
 import { dataFolder, type EmbeddedRocketMQOptions, embeddedSettings } from './embedded.options.js';
 import { fileSizesFor } from './file-sizes.js';
 import { rememberPort, startNameServer } from './name-server-port.js';
 import { controllerSettings, replicaSettings } from './replica-settings.js';
-import { numberOption } from '../number-option.js';
 
 const STOP_TIMEOUT_MS = 5000;
+
+/** @throws InvalidInput */
+const stopTimeoutOf = ({ stopTimeoutMs }: EmbeddedRocketMQOptions) => numberOption('stopTimeoutMs', stopTimeoutMs, STOP_TIMEOUT_MS, 0);
 const READINESS_CHECK_MS = 20;
 const READINESS_CHECKS_MAX = 150;
 
@@ -38,6 +33,7 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
 
   /** Resolves when the embedded name server has answered the broker's registration, so that clients can send. */
   static async start(options: EmbeddedRocketMQOptions): Promise<EmbeddedRocketMQ> {
+    stopTimeoutOf(options);
     const config = embeddedSettings(options);
     const controller = controllerSettings(options);
     const proxyPort = proxyPortOf(options);
@@ -154,10 +150,7 @@ export class EmbeddedRocketMQ implements OnApplicationShutdown {
 
   async onApplicationShutdown(): Promise<void> {
     const { clock = new SystemClock() } = this.options;
-    const stopTimeoutMs = numberOption('EmbeddedRocketMQ', 'stopTimeoutMs', this.options.stopTimeoutMs, {
-      fallback: STOP_TIMEOUT_MS,
-      min: 0,
-    });
+    const stopTimeoutMs = stopTimeoutOf(this.options);
     const endMs = clock.monotonic() + stopTimeoutMs;
     await this.gateway?.stop(stopTimeoutMs / 2);
     await this.broker.stop(Math.max(0, endMs - clock.monotonic()));

@@ -1,8 +1,11 @@
 import { Logger } from '@nestjs/common';
-import { type BrokerConfig, type BrokerOptions, brokerSettings } from 'rocketmq-core/broker';
-import { OperationFailed, parseSwitch } from 'rocketmq-core/client';
-import { type NamesrvConfig, namesrvSettings } from 'rocketmq-core/namesrv';
-import { type GrpcSettings, grpcSettings, reviewConfig } from 'rocketmq-core/service';
+import type { BrokerConfig, BrokerOptions } from 'rocketmq-core/broker';
+import { brokerSettings } from 'rocketmq-core/internal/broker';
+import { OperationFailed } from 'rocketmq-core/client';
+import { parseSwitch } from 'rocketmq-core/internal/client';
+import type { NamesrvConfig } from 'rocketmq-core/namesrv';
+import { namesrvSettings } from 'rocketmq-core/internal/namesrv';
+import { grpcSettings, reviewConfig, type GrpcSettings } from 'rocketmq-core/internal/service';
 import { join, resolve } from 'node:path';
 
 /** The options of the embedded servers, for development, tests and small installations on one machine. */

@@ -1,5 +1,5 @@
-import { smallFileSizes } from 'rocketmq-core/internal';
-import { MemoryFileSystem } from 'rocketmq-core/testing';
+import { smallFileSizes } from 'rocketmq-core/internal/base';
+import { MemoryFileSystem } from 'rocketmq-core/internal/testing';
 import { fileSizesFor } from './file-sizes.js';
 
 class DenseDisk extends MemoryFileSystem {

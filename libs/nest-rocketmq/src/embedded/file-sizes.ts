@@ -1,4 +1,5 @@
-import { NodeFileSystem, smallFileSizes, type FileSystem } from 'rocketmq-core/internal';
+import { NodeFileSystem, type FileSystem } from 'rocketmq-core/internal/runtime';
+import { smallFileSizes } from 'rocketmq-core/internal/base';
 
 const PROBE_SIZE = 32 * 1024 * 1024;
 

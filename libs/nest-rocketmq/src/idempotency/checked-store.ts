@@ -1,6 +1,6 @@
-import { sleep } from 'rocketmq-core/client';
+import { sleep } from 'rocketmq-core/internal/runtime';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import { StoreConfigurationError } from '../errors.js';
+import { StoreConfigurationError } from '../common/errors.js';
 import type { BatchStore, BatchWork, ClaimOptions, KeyState } from './batch-store.js';
 import { contentOf } from './fingerprint.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from './idempotency-store.js';
@@ -16,7 +16,7 @@ const WARNINGS = {
   reusedId:
     'a message has the same id as an earlier message but different content, so it is not treated as a duplicate. The producer should create a new message object for each send',
   noFingerprint:
-    'a message was skipped as a duplicate based on its id alone, without comparing its content. Its idempotency key was stored by a release before 0.5.0, or by a store that does not implement fingerprintOf',
+    'a message was skipped as a duplicate based on its id alone, without comparing its content. Its idempotency key was stored without a fingerprint, or its store does not implement fingerprintOf',
   sharedName:
     'a broadcast message was skipped, because another process with the same instance name has already handled it. This is expected after a restart; ' +
     'if several processes run on this host, give each its own client.instanceName',
@@ -78,7 +78,7 @@ export class CheckedStore implements IdempotencyStore {
       const stored = await (this.store.fingerprintOf ? this.store.fingerprintOf(entry) : this.recall(entry)?.fingerprint);
       if (stored === undefined) this.warn('noFingerprint', entry);
       else if (contentOf(stored) !== contentOf(fingerprint)) {
-        // The first message keeps the plain key, which earlier releases read too.
+        // The first message keeps the plain key, and each further one has its content in its key.
         const second = await this.run({ ...plain, key: `${contentOf(fingerprint)}/${entry.key}` }, work);
         if (second === 'ran') this.warn('reusedId', entry);
         return second;

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import { warnUnlessSilenced } from '../heuristic-warnings.js';
+import { warnUnlessSilenced } from '../common/heuristic-warnings.js';
 import { CAUSE_ID, CAUSE_KEY, ROOT_ID } from '../listener/cause.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { hasRepeatableId, OUTBOX_ID, outboxContentOf } from '../listener/message-ids.js';

@@ -3,7 +3,7 @@
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import { CAUSE_ID } from '../listener/cause.js';
 import { hasRepeatableId, OUTBOX_ID, outboxContentOf } from '../listener/message-ids.js';
-import { sha256 } from '../sha256.js';
+import { sha256 } from '../common/sha256.js';
 
 /** Together with a random token, both parts must fit into the column `owner` of MySQL's table. */
 const CONTENT_LENGTH = 16;

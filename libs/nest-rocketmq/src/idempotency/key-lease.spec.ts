@@ -1,4 +1,4 @@
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { DatabaseUnavailableError } from '../supervision/driver-errors.js';
 import { runLeased, type KeyLease, type LeaseResult } from './key-lease.js';
 

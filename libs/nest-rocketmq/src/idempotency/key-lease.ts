@@ -1,4 +1,5 @@
-import { sleep, type Clock } from 'rocketmq-core/client';
+import type { Clock } from 'rocketmq-core/client';
+import { sleep } from 'rocketmq-core/internal/runtime';
 import { isUnavailable } from '../supervision/driver-errors.js';
 import type { IdempotencyEntry, IdempotencyResult, LeasePolicy } from './idempotency-store.js';
 

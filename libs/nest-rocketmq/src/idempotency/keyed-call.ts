@@ -1,5 +1,5 @@
-import { young } from 'rocketmq-core/base';
-import { attemptOf } from 'rocketmq-core/client';
+import { young } from 'rocketmq-core/internal/base';
+import { attemptOf } from 'rocketmq-core/internal/client';
 import { isOutcome } from '../listener/outcome.js';
 import type { CallTransaction } from '../listener/call-state.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';

@@ -2,7 +2,7 @@
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import type { SentIds } from '../listener/call-state.js';
 import { creationTimeOf, hasRepeatableId, outboxAliasOf, repeatableId } from '../listener/message-ids.js';
-import { sha256 } from '../sha256.js';
+import { sha256 } from '../common/sha256.js';
 import { contentOf, fingerprintOf } from './fingerprint.js';
 
 /** A business key that is kept for at least this long identifies an event. A shorter one is meant to let equal events recur. */

@@ -1,6 +1,6 @@
 // Chooses the store of an idempotent listener, and the way in which it keeps its leases.
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import { ListenerConfigurationError } from '../errors.js';
+import { ListenerConfigurationError } from '../common/errors.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
 import { CONSUME_TIMEOUT_MS } from '../listener/listener-values.js';
 import type { SettingSource } from '../listener/setting.js';
@@ -38,7 +38,7 @@ export function leasePolicyOf(settings: ListenerSettings, connection: RocketMQCo
   const { name, handlerTimeoutMs, consumeTimeoutMs = CONSUME_TIMEOUT_MS } = settings;
   const { stores, repeatedLog } = connection;
   return {
-    // Released programs with Redis rely on a redelivery to replace a call that hangs.
+    // The lease of a call that hangs must end, so that a redelivery can replace that call.
     renewForMs: handlerTimeoutMs ?? (wantsTransaction ? consumeTimeoutMs : Infinity),
     shutdown: stores.shutdown,
     onLost: (key) => repeatedLog.write({ context: name, level: 'warn', kind: LEASE_LOST, text: LEASE_LOST, fields: { key } }),

@@ -1,8 +1,8 @@
 import { types } from 'node:util';
 import { Logger } from '@nestjs/common';
 import { isObservable } from 'rxjs';
-import { errorText } from '../errors.js';
-import { isPromise } from '../is-promise.js';
+import { errorText } from '../common/errors.js';
+import { isPromise } from 'rocketmq-core/internal/base';
 import type { ListenerSettings } from './listener-options.js';
 import { isOutcome, isRefusal } from './outcome.js';
 

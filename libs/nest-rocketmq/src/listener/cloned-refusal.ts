@@ -1,4 +1,5 @@
-// Release 0.9.0 honours a method that returns a clone of its refusal, as it does through a worker thread or `@TransformInstanceToPlain()`.
+// A refusal that passes through a worker thread or `@TransformInstanceToPlain()` arrives as a plain clone. Taking that clone for an ordinary result
+// would acknowledge a message that the method has refused.
 import { CLONE_MARK, isOutcome, Reject, Retry, type RetryOptions } from './outcome.js';
 
 type Clone = RetryOptions & { readonly kind?: unknown; readonly reason?: string };

@@ -1,4 +1,4 @@
-import { sharedStorage } from '../async-storages.js';
+import { sharedStorage } from '../common/async-storages.js';
 import type { RocketMQContext } from './rocketmq.context.js';
 
 /** Code that a handler calls finds its delivery here. */

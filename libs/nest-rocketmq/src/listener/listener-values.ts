@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
-import { choiceOption, durationOption, InvalidInput, switchOption } from 'rocketmq-core/client';
+import { InvalidInput } from 'rocketmq-core/client';
+import { choiceOption, durationOption, numberOption, switchOption } from 'rocketmq-core/internal/client';
 import type { BatchOptions, ConsumeFrom, ListenerConfiguration, ListenerSettings } from './listener-options.js';
 
 /** The default time after which a consumer gives up on a call. */
@@ -42,7 +43,7 @@ const readers: { readonly [Name in OptionalSetting]: (field: string, value: Valu
   consumeFrom,
   consumer: asGiven,
   consumeTimeoutMs: wholeNumber,
-  handlerTimeoutMs: wholeNumber,
+  handlerTimeoutMs: (field, value) => numberOption(field, value, 0),
   invisibleTimeMs: wholeNumber,
   loadBalancing: (field, value) => choiceOption(field, value, ['queue', 'message']),
   maxReconsumeTimes: wholeNumber,

@@ -1,6 +1,6 @@
 import { SetMetadata } from '@nestjs/common';
 import type { Reflector } from '@nestjs/core';
-import { ListenerConfigurationError } from '../errors.js';
+import { ListenerConfigurationError } from '../common/errors.js';
 import type { DeclaredListener } from './listener-options.js';
 
 // Metadata keys of Nest are strings, so a prefix keeps ours distinct.

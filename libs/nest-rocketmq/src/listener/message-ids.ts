@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import type { OutgoingMessage, ReceivedMessage } from 'rocketmq-core/client';
-import { sha256 } from '../sha256.js';
+import { sha256 } from '../common/sha256.js';
 
 export const OUTBOX_ID = 'NEST_OUTBOX_ID';
-/** Marks a message whose id is the same in all copies. Its value is the checksum of the copy, or `true` up to release 0.6.0. */
+/** Marks a message whose id is the same in all copies. Its value is the checksum of the copy, or `true` in a stored message that has none. */
 export const STABLE_ID = 'NEST_OUTBOX_STABLE';
 
 /** A UUID whose bytes 10 to 13 are the milliseconds since the month began. Apache's tools read them from a message id to know where to search. */
@@ -52,15 +52,15 @@ export function messageIdOf(outboxId: string): string | undefined {
 }
 
 /**
- * Relays up to release 0.3.0 give each copy a new message id. For such a copy, returns the id that later relays use. The mark prevents a message that
- * merely forwards the properties of another from counting as its copy.
+ * A stored message with OUTBOX_ID but without STABLE_ID has a random message id. For such a copy, returns the id that the other copies of its row
+ * have. The mark prevents a message that merely forwards the properties of another from counting as its copy.
  */
 export function outboxAliasOf(properties: ReadonlyMap<string, string>): string | undefined {
   const outboxId = properties.get(OUTBOX_ID);
   return outboxId === undefined || properties.has(STABLE_ID) ? undefined : messageIdOf(outboxId);
 }
 
-/** Covers the keys and the body. It is as long as `true`, so the rows of earlier releases still fit into the size limit of the properties. */
+/** Covers the keys and the body. It is as long as `true`, with which the size of a row's properties was checked when the row was added. */
 export function checksumOf({ keys, body }: Pick<OutgoingMessage, 'keys' | 'body'>): string {
   const text = [keys].flat().join('').replaceAll(' ', '');
   return sha256('base64url', `${text} `, body).slice(0, 4);
@@ -78,7 +78,7 @@ export function outboxContentOf(
   const outboxId = properties.get(OUTBOX_ID);
   if (outboxId === undefined) return undefined;
   const checksum = properties.get(STABLE_ID) ?? 'true';
-  // A new message that merely forwards the properties has to keep the fingerprint that earlier releases give it.
+  // The checksum says nothing about a new message that merely forwards the properties.
   if (checksum === 'true' || messageIdOf(outboxId) !== message.messageId) return 'unknown';
   return checksum === checksumOf(message) ? 'original' : 'changed';
 }

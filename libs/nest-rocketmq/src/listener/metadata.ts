@@ -1,4 +1,4 @@
-import { PropertyName } from 'rocketmq-core/client';
+import { PropertyName } from 'rocketmq-core/internal/protocol';
 
 const ROCKETMQ_NAMES: ReadonlySet<string> = new Set(Object.values(PropertyName));
 

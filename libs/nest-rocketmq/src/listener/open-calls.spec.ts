@@ -1,4 +1,4 @@
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { CallState } from './call-state.js';
 import { OpenCalls } from './open-calls.js';
 

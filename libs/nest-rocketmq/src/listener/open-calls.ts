@@ -1,4 +1,4 @@
-import { HighChurnMap } from 'rocketmq-core/base';
+import { HighChurnMap } from 'rocketmq-core/internal/base';
 import type { Clock } from 'rocketmq-core/client';
 import type { CallState } from './call-state.js';
 import type { EndpointCall, Stall, StallRule } from './listener-endpoint.js';

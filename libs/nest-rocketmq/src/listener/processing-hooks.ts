@@ -3,7 +3,7 @@ import type { ModulesContainer } from '@nestjs/core';
 import { ROCKETMQ_TRANSPORT } from '../rocketmq.tokens.js';
 import { ObserveTraces } from './observe-traces.js';
 import type { RocketMQContext } from './rocketmq.context.js';
-import { logText } from '../log-text.js';
+import { logText } from '../common/log-text.js';
 
 type StartHook = (transportId: symbol, context: RocketMQContext, done: () => Promise<void>) => void;
 type EndHook = (transportId: symbol, context: RocketMQContext) => void;

@@ -1,6 +1,5 @@
-export type { Measured } from '../consumers/registered-groups.js';
 export type { PrometheusClient } from './prometheus-instruments.js';
-export { RocketMQMetrics, type RocketMQMetricsOptions } from './rocketmq.metrics.js';
+export { type RocketMQMetricsOptions } from './rocketmq.metrics.js';
 export {
   RocketMQMetricsModule,
   type RocketMQMetricsModuleAsyncOptions,

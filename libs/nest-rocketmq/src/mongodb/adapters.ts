@@ -1,5 +1,5 @@
 import { InvalidInput } from 'rocketmq-core/client';
-import { unproxied } from '../proxies.js';
+import { unproxied } from '../common/proxies.js';
 import type { Client, Db } from './driver.js';
 
 export interface OpenedMongo {

@@ -1,5 +1,5 @@
 // The parts of the `mongodb` driver that the backend uses. The driver is not a dependency, so its objects come from the application's client.
-import { StoreConfigurationError } from '../errors.js';
+import { StoreConfigurationError } from '../common/errors.js';
 
 export const TESTED_DRIVERS = 'Use Mongoose 7.8 to 9, or version 5.9 to 8 of the mongodb package';
 

@@ -1,8 +1,8 @@
 // Mongoose, its plugins and raw collections all end in the driver's public methods, so wrapping these makes every operation join.
 import { Readable } from 'node:stream';
 import { isProxy } from 'node:util/types';
-import { DatabaseScope } from '../async-storages.js';
-import { bindMethods } from '../proxies.js';
+import { DatabaseScope } from '../common/async-storages.js';
+import { bindMethods } from '../common/proxies.js';
 import { watchOf } from '../unit-of-work/transaction-watch.js';
 import type { OpenedMongo } from './adapters.js';
 import { DIRECT, TESTED_DRIVERS, type Document, type Session } from './driver.js';

@@ -1,10 +1,10 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { StoreConfigurationError } from '../errors.js';
+import { StoreConfigurationError } from '../common/errors.js';
 import { claimEach, type BatchStore, type BatchWork, type ClaimOptions, type ReadKeys } from '../idempotency/batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult } from '../idempotency/idempotency-store.js';
 import { runLeased, type KeyLease, type LeaseResult } from '../idempotency/key-lease.js';
 import type { CallTransaction } from '../listener/call-state.js';
-import { within } from '../within.js';
+import { within } from 'rocketmq-core/internal/runtime';
 import { dateAfter, inMs, literal, updateAndGet, type Collection, type Document } from './driver.js';
 import { CODES, hasCode, TransactionConflictError } from './mongo-errors.js';
 import { pauseAfter, type MongoRunner } from './mongo-runner.js';
@@ -95,7 +95,10 @@ export class MongoKeys implements BatchStore {
     const ids = entries.flatMap(idsOf);
     while (ids.some((id) => running.has(id))) {
       const rivals = Promise.allSettled(ids.flatMap((id) => running.get(id) ?? []));
-      if ((await within(this.server.clock, runner.parts.connectionTimeoutMs, rivals).catch(() => undefined)) === undefined)
+      if (
+        (await within(rivals, { clock: this.server.clock, timeoutMs: runner.parts.connectionTimeoutMs }).catch(() => undefined)) ===
+        undefined
+      )
         return 'in progress';
     }
     const result = this.transact(entries, options, work).finally(() => ids.forEach((id) => running.delete(id)));

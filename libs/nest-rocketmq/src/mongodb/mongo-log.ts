@@ -1,5 +1,5 @@
 import type { TransactionState } from 'rocketmq-core/client';
-import { TransactionFailedError } from '../errors.js';
+import { TransactionFailedError } from '../common/errors.js';
 import type { DecisionLog, Logged, LoggedResult } from '../transactional-messages/logged-sends.js';
 import { UPKEEP_TIMEOUT_MS } from '../unit-of-work/unit-of-work.js';
 import { dateAfter, updateAndGet, type Collection, type Document } from './driver.js';

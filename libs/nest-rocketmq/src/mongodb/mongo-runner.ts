@@ -1,7 +1,7 @@
-import { sleep } from 'rocketmq-core/client';
-import { storageUsers } from '../async-storages.js';
+import { sleep } from 'rocketmq-core/internal/runtime';
+import { storageUsers } from '../common/async-storages.js';
 import { BufferedUnitOfWork } from '../backend/buffered-transaction.js';
-import { TransactionEndedError } from '../errors.js';
+import { TransactionEndedError } from '../common/errors.js';
 import { distinctWarnings } from '../listener/listener-warnings.js';
 import { causeText, DatabaseUnavailableError } from '../supervision/driver-errors.js';
 import type { ListenerShare } from '../unit-of-work/conflict-limiter.js';

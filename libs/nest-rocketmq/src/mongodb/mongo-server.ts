@@ -1,8 +1,8 @@
-import { SystemClock, type Clock } from 'rocketmq-core/client';
-import { StoreConfigurationError } from '../errors.js';
+import type { Clock } from 'rocketmq-core/client';
+import { SystemClock, within } from 'rocketmq-core/internal/runtime';
+import { StoreConfigurationError } from '../common/errors.js';
 import { causeText, DatabaseUnavailableError, markNoSession } from '../supervision/driver-errors.js';
 import { untraced } from '../telemetry/untraced.js';
-import { within } from '../within.js';
 import { DIRECT, type Client, type Collection, type Document, type Session } from './driver.js';
 import { CODES, hasCode, isMongoOutage } from './mongo-errors.js';
 
@@ -176,7 +176,7 @@ export class MongoServer {
   private async bounded<T>(commands: (options: Document) => Promise<T>, timeoutMs: number): Promise<T> {
     const stop = new AbortController();
     const answer = untraced(() => commands({ ...DURABLE, signal: stop.signal }));
-    return within(this.clock, timeoutMs, answer, DatabaseUnavailableError).catch((error: unknown) => {
+    return within(answer, { clock: this.clock, timeoutMs, TimeoutError: DatabaseUnavailableError }).catch((error: unknown) => {
       stop.abort(error);
       throw error;
     });

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { DatabaseScope } from '../async-storages.js';
+import type { DatabaseScope } from '../common/async-storages.js';
 import { BufferedTransaction, isKept, type BufferedLevel } from '../backend/buffered-transaction.js';
-import { joinRefusal } from '../errors.js';
+import { joinRefusal } from '../common/errors.js';
 import type { CallTransaction } from '../listener/call-state.js';
 import type { OutboxMessage } from '../outbox/outbox-store.js';
 import { causeText } from '../supervision/driver-errors.js';

@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events';
-import { sleep, type Timer } from 'rocketmq-core/client';
-import { joinRefusal, TransactionFailedError } from '../errors.js';
+import type { Timer } from 'rocketmq-core/client';
+import { sleep, within } from 'rocketmq-core/internal/runtime';
+import { joinRefusal, TransactionFailedError } from '../common/errors.js';
 import { causeText, DatabaseUnavailableError } from '../supervision/driver-errors.js';
 import type { TransactionState } from '../unit-of-work/transaction-state.js';
-import { within } from '../within.js';
 import { DIRECT, type Document, type Session } from './driver.js';
 import { CODES, hasCode, hasLabel, isMongoOutage, mayBeSlowQuery, TransactionConflictError } from './mongo-errors.js';
 import { ANSWER_MS, type MongoServer } from './mongo-server.js';
@@ -152,7 +152,7 @@ export class ServerTransaction {
 
   /** A commit or a rollback takes no signal. If its connection is silent, that connection stays out of the pool until its socket fails. */
   private answerTo(command: Promise<unknown>): Promise<unknown> {
-    return within(this.server.clock, ANSWER_MS, command, DatabaseUnavailableError);
+    return within(command, { clock: this.server.clock, timeoutMs: ANSWER_MS, TimeoutError: DatabaseUnavailableError });
   }
 
   private begin(): Promise<unknown> {

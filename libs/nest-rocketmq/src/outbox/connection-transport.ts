@@ -1,9 +1,9 @@
-import { SystemClock, type OutgoingMessage, type Producer, type SendResult } from 'rocketmq-core/client';
+import type { OutgoingMessage, Producer, SendResult } from 'rocketmq-core/client';
+import { SystemClock, within } from 'rocketmq-core/internal/runtime';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { distinctWarnings } from '../listener/listener-warnings.js';
 import { checksumOf, STABLE_ID } from '../listener/message-ids.js';
 import { propertiesOf } from '../telemetry/send-attributes.js';
-import { within } from '../within.js';
 import { RELAY_IDLE_SECONDS } from './outbox-store.js';
 import type { RelayedMessage, RelayTransport } from './row-sender.js';
 
@@ -85,7 +85,7 @@ export class ConnectionTransport implements RelayTransport {
 
   private async withProducer(send: (producer: Producer) => Promise<unknown>): Promise<void> {
     const run = async () => send((this.producer = await this.connection.producer()));
-    await within(this.realClock, SEND_TIMEOUT_MS, run());
+    await within(run(), { clock: this.realClock, timeoutMs: SEND_TIMEOUT_MS });
   }
 
   private async pass(relayed: RelayedMessage, send: (message: OutgoingMessage) => Promise<SendResult | undefined>): Promise<void> {

@@ -1,5 +1,5 @@
 import { InvalidInput, type OutgoingMessage } from 'rocketmq-core/client';
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import type { OutboxFailure, OutboxLease, OutboxMessage } from './outbox-store.js';
 import { OutboxRelay, type RelayOptions } from './relay-loop.js';
 import type { BatchStore } from './relay-store.js';

@@ -1,3 +1,4 @@
+import { messageOf } from 'rocketmq-core/internal/base';
 import { isInvalidInput, isSendFailed, type Clock, type Logger } from 'rocketmq-core/client';
 import type { OutboxFailure, OutboxMessage } from './outbox-store.js';
 
@@ -53,7 +54,7 @@ export class RetryPolicy {
   }
 
   judge({ id, topic, orderingKey, attributes }: OutboxMessage, cause: unknown): Verdict {
-    const error = cause instanceof Error ? cause.message : String(cause);
+    const error = messageOf(cause);
     const leftMs = (attributes.deliverAt ?? 0) - this.clock.now();
     if (isDelayRefused(cause)) return { kind: 'early', id, error, cause, retryInMs: this.plan(holdTime(leftMs)) };
     if (isRefusedForGood(cause)) {

@@ -1,4 +1,4 @@
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { RetryPolicy } from './retry-policy.js';
 import { RowSender, type RelayedMessage, type RelayTransport } from './row-sender.js';
 

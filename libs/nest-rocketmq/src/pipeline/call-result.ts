@@ -1,8 +1,8 @@
 // Decides how a call has ended, from its record alone. An outcome counts where it was returned, emitted or thrown, and an error is blamed on a
 // guard or a pipe only if the record shows that it came from one.
 import { inspect } from 'node:util';
-import { young } from 'rocketmq-core/base';
-import { DecodeError, HandlerTimeoutError } from '../errors.js';
+import { young } from 'rocketmq-core/internal/base';
+import { DecodeError, HandlerTimeoutError } from '../common/errors.js';
 import type { CallRecord } from '../listener/call-state.js';
 import { withClonesRestored } from '../listener/cloned-refusal.js';
 import type { DeliveryEnd } from '../listener/outcome-table.js';

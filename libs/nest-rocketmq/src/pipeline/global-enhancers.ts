@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import type { ApplicationConfig } from '@nestjs/core';
-import { parseSwitch } from 'rocketmq-core/client';
-import { ListenerConfigurationError } from '../errors.js';
+import { parseSwitch } from 'rocketmq-core/internal/client';
+import { ListenerConfigurationError } from '../common/errors.js';
 import type { DeclaredListener } from '../listener/listener-options.js';
 
 /** The methods of Nest's application config for each kind. It has instances of singletons, and wrappers of scoped enhancers. */

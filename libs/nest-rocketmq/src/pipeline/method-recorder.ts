@@ -14,7 +14,7 @@ import { offerModules } from '../listener/processing-hooks.js';
 import { noteRefusal, whenStream } from './delivery-end.js';
 import { recordParameterDecorators } from './parameter-recorder.js';
 import { serialized } from './serial-calls.js';
-import { isSameObject } from '../proxies.js';
+import { isSameObject } from '../common/proxies.js';
 
 /** The metadata keys of `@UseGuards`, `@UseInterceptors`, `@UsePipes` and `@UseFilters`. The root of @nestjs/common does not export them. */
 export const enhancerKeys = {

@@ -1,5 +1,5 @@
 // A call that fails while Nest computes the arguments of its method has an invalid payload, whether a pipe or a parameter decorator has rejected it.
-import { isPromise } from '../is-promise.js';
+import { isPromise } from 'rocketmq-core/internal/base';
 import { currentDelivery } from '../listener/delivery-scope.js';
 import { PARAM_METADATA } from './message-params.js';
 

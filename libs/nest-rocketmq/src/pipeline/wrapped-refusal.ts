@@ -1,5 +1,5 @@
-// The only code that looks inside a value. Release 0.9.0 honours a refusal that one interceptor both creates and wraps, as in `{ data: Retry() }`,
-// although no stage ever emits it. The manual does not offer this form.
+// The only code that looks inside a value. If one interceptor both creates and wraps a refusal, as in `{ data: Retry() }`, no stage ever emits the
+// refusal itself, and its message would be acknowledged.
 import { isRefusal } from '../listener/outcome.js';
 
 /** Bounds the search, because a wrapper may refer to a large or cyclic graph of objects. */

@@ -1,6 +1,7 @@
 import type { INestApplicationContext } from '@nestjs/common';
 import { type DiscoveryService, ModulesContainer } from '@nestjs/core';
-import { InvalidInput, switchOption } from 'rocketmq-core/client';
+import { InvalidInput } from 'rocketmq-core/client';
+import { switchOption } from 'rocketmq-core/internal/client';
 import { declaredTopics, sentTopics } from '../connection/declared-topics.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { instancesOf } from '../consumers/application-modules.js';

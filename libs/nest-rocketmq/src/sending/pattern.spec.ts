@@ -1,4 +1,4 @@
-import { topicProblem } from 'rocketmq-core/client';
+import { topicProblem } from 'rocketmq-core/internal/protocol';
 import { fc } from '../../../rocketmq-core/test/kit/fast-check.js';
 import { mapPattern, patternTopic } from './pattern.js';
 

@@ -1,7 +1,7 @@
 import type { LitePullConsumer, ReceivedMessage } from 'rocketmq-core/client';
 import type { Codec } from '../topics/codec.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import { asError } from '../errors.js';
+import { asError } from '../common/errors.js';
 
 export interface ReceiveOptions {
   /** The consumer group. Default: `group` under `pull` of the connection. */

@@ -1,7 +1,7 @@
 import { isSendFailed, SendFailed, type BatchItemResult } from 'rocketmq-core/client';
 import type { MessageOptions } from './message-options.js';
 import type { Draft } from './outgoing.js';
-import { asError } from '../errors.js';
+import { asError } from '../common/errors.js';
 
 type QueueChoice = Pick<MessageOptions, 'shardingKey' | 'selector'>;
 

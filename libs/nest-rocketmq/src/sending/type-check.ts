@@ -15,18 +15,10 @@ interface OptionsByType<Options> {
   transaction: [aTransactionTopicNeedsSendInTransaction: never];
 }
 
-/**
- * TypeScript 5.4 to 5.9 do not recognize an undeclared type by `0 extends 1 & Type`, so released programs have compiled there with options of
- * any type. They still do, but an inline function gets the types of its parameters from `Options`.
- */
-type UncheckedOptions<Type, Options> = [options?: Options | (Type extends TopicType ? undefined : NonNullable<unknown> | null)];
-
-/** The options of a send that is not transactional, as the type of its topic demands them. */
-export type OptionsFor<Type extends TopicType, Options = MessageOptions> = 0 extends 1 & Type
+/** The options of a send that is not transactional, as the type of its topic demands them. An undeclared type is `any`. */
+export type OptionsFor<Type extends TopicType, Options = MessageOptions> = unknown extends Type
   ? [options?: Options]
-  : unknown extends Type
-    ? UncheckedOptions<Type, Options>
-    : OptionsByType<Options>[Type];
+  : OptionsByType<Options>[Type];
 
 const remedies: Readonly<Record<TopicType, string>> = {
   normal: 'send it without a delay, priority or transaction',

@@ -1,6 +1,6 @@
 import { Logger } from '@nestjs/common';
 import type { ModulesContainer } from '@nestjs/core';
-import { StoreConfigurationError } from '../errors.js';
+import { StoreConfigurationError } from '../common/errors.js';
 
 interface Candidate {
   readonly isTransactionActive?: () => unknown;

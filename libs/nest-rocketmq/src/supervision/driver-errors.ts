@@ -1,5 +1,5 @@
 // These functions read codes and texts that other libraries use too. Classify only the errors of a store or of its connection, never those of a listener.
-import { causeOf, PRISMA_CALL, queryErrorText, withoutQuotedValues } from '../query-errors.js';
+import { causeOf, PRISMA_CALL, queryErrorText, withoutQuotedValues } from '../common/query-errors.js';
 
 /** The database is down, or did not provide a connection in time. Nothing was written. */
 export class DatabaseUnavailableError extends Error {

@@ -1,5 +1,5 @@
-import { sleep } from 'rocketmq-core/client';
-import { FakeClock } from 'rocketmq-core/testing';
+import { sleep } from 'rocketmq-core/internal/runtime';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { StoreSupervisor } from './store-supervisor.js';
 
 describe('StoreSupervisor', () => {

@@ -1,7 +1,7 @@
 import { expectsReply } from 'rocketmq-core/client';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import type { DeliveryEnd, Fate, RequestEnd } from '../listener/outcome-table.js';
-import { errorTypeOf } from '../errors.js';
+import { errorTypeOf } from '../common/errors.js';
 
 /** How the delivery of one message ended. */
 export interface DeliveryReport {

@@ -1,4 +1,4 @@
-import { parseSwitch } from 'rocketmq-core/client';
+import { parseSwitch } from 'rocketmq-core/internal/client';
 import { Messaging, CONNECTION_NAME, PREFIX } from './messaging-attributes.js';
 import { METER, type GaugeCallback, type MetricsApi } from './metrics-api.js';
 

@@ -1,6 +1,6 @@
-import { asError } from '../errors.js';
-import { isPromise } from '../is-promise.js';
-import { shownError } from '../query-errors.js';
+import { asError } from '../common/errors.js';
+import { isPromise } from 'rocketmq-core/internal/base';
+import { shownError } from '../common/query-errors.js';
 import type { LimitedLog } from './limited-log.js';
 
 /** Runs telemetry code of the application, whose failure must not change what happens to a message. It returns undefined if that code throws. */

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { ConsoleLogger, Logger } from '@nestjs/common';
-import { logStack, logText } from '../log-text.js';
+import { logStack, logText } from '../common/log-text.js';
 
 type LogLevel = 'debug' | 'log' | 'warn' | 'error';
 

@@ -1,7 +1,7 @@
 import type { DeliveryEnd, Fate, RequestEnd } from '../listener/outcome-table.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { failureOf, isLastOfCall, type DeliveryObserver, type DeliveryReport, type DuplicateReport } from './delivery-observer.js';
-import { errorTypeOf } from '../errors.js';
+import { errorTypeOf } from '../common/errors.js';
 import type { SendKind, SendObserver, SendReport } from './send-hooks.js';
 
 /** One call of a listener. For a batch the topic is that of the first message. */

@@ -1,10 +1,11 @@
-import { PropertyName, shardingKeyOf, type MessageQueue, type ReceivedMessage } from 'rocketmq-core/client';
+import type { MessageQueue, ReceivedMessage } from 'rocketmq-core/client';
+import { PropertyName, shardingKeyOf } from 'rocketmq-core/internal/protocol';
 import { failureOf, isLastOfCall, type DeliveryObserver, type DeliveryReport } from './delivery-observer.js';
 import type { Guard } from './guard.js';
 import { Messaging, operationAttributes, serverAttributes } from './messaging-attributes.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { extractContext, linksTo, TRACER, type SpanSettings, type TracingApi, type TracingSpan } from './tracing-api.js';
-import { shownError } from '../query-errors.js';
+import { shownError } from '../common/query-errors.js';
 
 interface CallSpan {
   readonly span: TracingSpan;

@@ -1,12 +1,13 @@
-import { storeHostOf, type Clock, type ReplyMessage, type SendResult } from 'rocketmq-core/client';
-import { asError, errorTypeOf } from '../errors.js';
+import type { Clock, ReplyMessage, SendResult } from 'rocketmq-core/client';
+import { storeHostOf } from 'rocketmq-core/internal/client';
+import { asError, errorTypeOf } from '../common/errors.js';
 import type { Guard } from './guard.js';
 import { Messaging, serverAttributes } from './messaging-attributes.js';
 import { type SendInterceptor, type SendKind, errorsIn } from './send-hooks.js';
 import { extractContext, linksTo, traceProperties, TRACER, type TracingApi, type TracingSpan } from './tracing-api.js';
 import { partitionOf } from './process-spans.js';
 import { propertiesOf, sendAttributes } from './send-attributes.js';
-import { shownError } from '../query-errors.js';
+import { shownError } from '../common/query-errors.js';
 
 /**
  * Creates a span for each send and adds its context to the properties of the messages (W3C `traceparent`). A message that already has a context keeps

@@ -1,4 +1,4 @@
-import { warnUnlessSilenced, type WarningOptions } from '../heuristic-warnings.js';
+import { warnUnlessSilenced, type WarningOptions } from '../common/heuristic-warnings.js';
 
 /** Bounds the work for a large payload, and for one with cycles from a codec of the application. */
 const OBJECTS_MAX = 32;

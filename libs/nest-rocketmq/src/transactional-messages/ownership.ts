@@ -6,7 +6,7 @@ import { propertiesOf } from '../telemetry/send-attributes.js';
 import type { NamedTransactionListener } from './transaction-listener.js';
 
 export const LISTENER_PROPERTY = 'NEST_TX_LISTENER';
-/** The id of a row in the sender's transaction log, or the destination of its transaction listener. Releases up to 0.6.0 do not set it. */
+/** The id of a row in the sender's transaction log, or the destination of its transaction listener. A stored message may lack it. */
 export const OWNER_PROPERTY = 'NEST_TX_OWNER';
 
 /** A listener with this name also decides the messages of clients in other languages, as it does without Nest. */

@@ -5,7 +5,7 @@ import {
   type RocketMQTransactionListener,
   type TransactionListenerOptions,
 } from './transaction-listener.js';
-import { ListenerConfigurationError } from '../errors.js';
+import { ListenerConfigurationError } from '../common/errors.js';
 import { connectionOf, resolveSetting, type SettingSource } from '../listener/setting.js';
 import { isTopicRef } from '../topics/topic-ref.js';
 

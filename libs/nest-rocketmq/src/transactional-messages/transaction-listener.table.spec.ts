@@ -1,4 +1,4 @@
-import { ListenerConflictError } from '../errors.js';
+import { ListenerConflictError } from '../common/errors.js';
 import { TransactionListenerTable } from './transaction-listener.table.js';
 
 const listener = (className: string, place: { name?: string; topic?: string; tag?: string } = {}) => ({

@@ -1,4 +1,4 @@
-import { ListenerConflictError } from '../errors.js';
+import { ListenerConflictError } from '../common/errors.js';
 import type { NamedTransactionListener } from './transaction-listener.js';
 
 /** The transaction listeners of one connection. Selects the one for a message. */

@@ -1,7 +1,7 @@
 // The reasons why a handler with one of Nest's decorators would get no messages, or other messages than its author expects.
 import { inspect } from 'node:util';
-import { asError } from '../errors.js';
-import { WILDCARD } from '../heuristic-warnings.js';
+import { asError } from '../common/errors.js';
+import { WILDCARD } from '../common/heuristic-warnings.js';
 import { mapPattern } from '../sending/pattern.js';
 import type { NestHandler } from './nest-handlers.js';
 

@@ -1,4 +1,4 @@
-import { HighChurnSet } from 'rocketmq-core/base';
+import { HighChurnSet } from 'rocketmq-core/internal/base';
 import type { Clock } from 'rocketmq-core/client';
 import type { ListenerShare } from './conflict-limiter.js';
 import { causeText, DatabaseUnavailableError, isOutage, markNoSession } from '../supervision/driver-errors.js';

@@ -1,6 +1,6 @@
 import type { Clock } from 'rocketmq-core/client';
 import { causeText } from '../supervision/driver-errors.js';
-import { within } from '../within.js';
+import { within } from 'rocketmq-core/internal/runtime';
 
 /** Work that waits for the end of a transaction. */
 export type EndHook = (isCommitted: boolean) => unknown;
@@ -22,7 +22,7 @@ export async function runEndHooks(hooks: readonly EndHook[], isCommitted: boolea
     const done = Promise.resolve(isCommitted)
       .then(hook)
       .catch((error: unknown) => parts.onError(failureText(error), error));
-    await within(parts.clock, parts.waitMaxMs, done).catch((error: unknown) =>
+    await within(done, { clock: parts.clock, timeoutMs: parts.waitMaxMs }).catch((error: unknown) =>
       parts.onError('an afterCommit or afterCompletion hook is still running, and is no longer awaited', error),
     );
   }

@@ -1,7 +1,7 @@
 // Inside a request, @nestjs/observe calls the methods of a provider with its proxy as the receiver, and each call of a listener is such a request.
 // `pg` and `mysql2` then read a wrapper in place of their Promise constructor, and MongoDB takes the proxy for another client.
 import type { ModulesContainer } from '@nestjs/core';
-import { bindMethods, unproxied } from '../proxies.js';
+import { bindMethods, unproxied } from '../common/proxies.js';
 import { libraryOf } from './unjoined-clients.js';
 
 const METHODS: Readonly<Record<string, readonly string[]>> = {

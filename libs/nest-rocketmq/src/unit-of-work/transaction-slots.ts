@@ -1,4 +1,4 @@
-import { HighChurnMap, HighChurnSet } from 'rocketmq-core/base';
+import { HighChurnMap, HighChurnSet } from 'rocketmq-core/internal/base';
 import type { ListenerShare } from './conflict-limiter.js';
 
 type Admit = () => void;

@@ -1,4 +1,4 @@
-import { joinRefusal, TransactionEndedError } from '../errors.js';
+import { joinRefusal, TransactionEndedError } from '../common/errors.js';
 import { causeText } from '../supervision/driver-errors.js';
 
 /** A transaction only moves forward: from `open` through `committing` to `committed`, or from either of the first two to `failed`. */

@@ -1,5 +1,5 @@
 import type { INestApplicationContext } from '@nestjs/common';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import {
   MemoryIdempotencyStore,
   RocketMQConnection,

@@ -1,5 +1,5 @@
 // The cases that depend on the broker, for ours and for Apache's. Its delay levels must be `1s 1s 1s 1h`.
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { Reject, Retry, RocketMQDeadLetters } from '../../src/index.js';
 import { signal } from '../listening.js';
 import { type Billing, expectLossesFound, idsOf, type ListenerOptions, missingIn, type Order } from './billing.js';

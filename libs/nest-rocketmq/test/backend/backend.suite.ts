@@ -1,5 +1,5 @@
 // What every DatabaseBackend must do. The stand-in has no application data, so the tests observe a transaction through its messages and hooks.
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import type { DatabaseBackend } from '../../src/backend/database-backend.js';
 import { RocketMQOutbox } from '../../src/index.js';
 import { BACKEND_TOKEN } from '../../src/rocketmq.tokens.js';

@@ -1,4 +1,4 @@
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import type { BatchStore } from '../../src/idempotency/batch-store.js';
 import { signal } from '../listening.js';
 import type { StartStage } from './stage.js';

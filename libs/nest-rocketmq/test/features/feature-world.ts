@@ -1,6 +1,6 @@
 import { Logger, Module, type INestApplication, type Provider, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import {
   RocketMQConnection,
   RocketMQModule,

@@ -20,7 +20,7 @@ import {
 import { REQUEST } from '@nestjs/core';
 import { Ctx, EventPattern, MessagePattern, Payload, type RequestContext } from '@nestjs/microservices';
 import { EMPTY, tap } from 'rxjs';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import {
   deliveryLogFields,
   MessageAttempt,

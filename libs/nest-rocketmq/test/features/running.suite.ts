@@ -3,7 +3,7 @@ import { NestFactory } from '@nestjs/core';
 import * as tracing from '@opentelemetry/api';
 import { connect, createServer, type Server } from 'node:net';
 import * as prometheus from 'prom-client';
-import { eventually, freeListenPort } from 'rocketmq-core/testing';
+import { eventually, freeListenPort } from 'rocketmq-core/internal/testing';
 import { RocketMQMetricsModule } from '../../src/metrics/index.js';
 import {
   MissingTopicsError,

@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { Module, type INestApplicationContext } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import pg from 'pg';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { pgAdapter, RocketMQDatabaseModule, RocketMQModule } from '../../src/index.js';
 import { Billing } from '../audit/billing.js';

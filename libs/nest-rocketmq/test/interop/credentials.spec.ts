@@ -9,7 +9,7 @@ import {
   type ReceivedMessage,
   type TransactionListener,
 } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { type SecuredCluster, startSecuredCluster, users } from '../../../rocketmq-core/test/kit/java-secured-cluster.js';
 import { RocketMQListener, RocketMQModule, RocketMQTemplate } from '../../src/index.js';
 import { startFailing } from '../failing-application.js';

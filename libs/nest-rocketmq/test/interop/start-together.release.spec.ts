@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { NestFactory } from '@nestjs/core';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { RocketMQListener, RocketMQModule, RocketMQTemplate } from '../../src/index.js';
 import type { FeatureCluster } from '../features/feature-world.js';
 import { startApache } from './apache-cluster.js';

@@ -1,5 +1,5 @@
 import { SendFailed } from 'rocketmq-core/client';
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { OutboxRelay } from '../../src/outbox/relay-loop.js';
 import { SimulatedTable } from './simulated-table.js';
 

@@ -1,4 +1,4 @@
-import type { FakeClock } from 'rocketmq-core/testing';
+import type { FakeClock } from 'rocketmq-core/internal/testing';
 import type { OutboxMessage } from '../../src/outbox/outbox-store.js';
 import type { BatchLease, BatchStore, LoadedEntry, RelayRows } from '../../src/outbox/relay-store.js';
 

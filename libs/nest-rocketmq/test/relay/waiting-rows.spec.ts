@@ -1,4 +1,4 @@
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { OutboxRelay } from '../../src/outbox/relay-loop.js';
 import { SimulatedTable } from './simulated-table.js';
 

@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { Catch, Injectable, UseFilters, UseInterceptors, type NestInterceptor } from '@nestjs/common';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { catchError, of } from 'rxjs';
 import {
   Ack,

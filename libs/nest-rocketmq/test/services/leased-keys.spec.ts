@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { MySql } from '../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { ifLong } from '../../../rocketmq-core/test/kit/sizes.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freeListenPort } from 'rocketmq-core/testing';
+import { freeListenPort } from 'rocketmq-core/internal/testing';
 import { tethered } from '../../../rocketmq-core/test/kit/tethered.js';
 
 /** PgBouncer with transaction pooling before a PostgreSQL server, on a free loopback port. */

@@ -5,7 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type pg from 'pg';
-import { eventually, freeListenPort } from 'rocketmq-core/testing';
+import { eventually, freeListenPort } from 'rocketmq-core/internal/testing';
 import { endServer, launchServer } from '../../../rocketmq-core/test/kit/database-process.js';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { tethered } from '../../../rocketmq-core/test/kit/tethered.js';

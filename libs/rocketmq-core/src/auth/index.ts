@@ -25,3 +25,4 @@ export { tombstoneOf, unlessDeleted } from './tombstone.js';
 export { UserTable } from './user-table.js';
 export { watchedAccess, type WatchedAccess } from './watched-access.js';
 export type { User } from './user.js';
+export { needOfTopic } from './needs.js';

@@ -1,4 +1,4 @@
-import { bool, choice, int, parseSettings, printSettings, text, withDefaults, within } from './config-schema.js';
+import { bool, choice, int, parseSettings, printSettings, text, withDefaults, clampedTo } from './config-schema.js';
 
 const table = {
   listenPort: int(10911, 'Port.', { min: 0, max: 65535 }),
@@ -38,7 +38,7 @@ describe('settings', () => {
   });
 
   it('correct numbers that Apache corrects, and take the greatest of Java for the greatest here', () => {
-    const corrected = { periodMs: int(30_000, 'Period.', { correct: within(10_000, 60_000) }), since: int(0, 'Time.') };
+    const corrected = { periodMs: int(30_000, 'Period.', { correct: clampedTo(10_000, 60_000) }), since: int(0, 'Time.') };
     const parsed = parseSettings(
       corrected,
       new Map([

@@ -30,12 +30,12 @@ export interface IntTraits extends SettingTraits {
 }
 
 /** For `correct`: the nearest number of a range. */
-export const within =
+export const clampedTo =
   (min: number, max = Number.MAX_SAFE_INTEGER) =>
   (value: number): number =>
     Math.min(Math.max(value, min), max);
 
-const toSafeInteger = within(Number.MIN_SAFE_INTEGER);
+const toSafeInteger = clampedTo(Number.MIN_SAFE_INTEGER);
 
 export function int(fallback: number, doc: string, traits: IntTraits = {}): Setting<number> {
   const { min = Number.MIN_SAFE_INTEGER, max = Number.MAX_SAFE_INTEGER, correct = (value) => value } = traits;

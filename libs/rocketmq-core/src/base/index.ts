@@ -1,4 +1,3 @@
-// The Nest package imports this layer as `rocketmq-core/base`, which loads no server. Any release may change these names.
 export { assert, AssertionFailed, unreachable } from './assert.js';
 export { ByteReader, ByteWriter, OutOfBytes } from './bytes.js';
 export {
@@ -10,7 +9,7 @@ export {
   printSettings,
   text,
   withDefaults,
-  within,
+  clampedTo,
   type ParsedSettings,
   type Setting,
   type SettingTable,

@@ -1,4 +1,4 @@
-import { int, type SettingsOf, text, within } from '../base/index.js';
+import { int, type SettingsOf, text, clampedTo } from '../base/index.js';
 
 /** Settings of a controller, with Java's names (ControllerConfig). */
 export const controllerSettings = {
@@ -8,7 +8,7 @@ export const controllerSettings = {
   controllerStorePath: text('', 'Directory in which the controller stores its state.'),
   controllerRequestThreadPoolQueueCapacity: int(50_000, 'Maximum number of running or queued requests to the controller.', { min: 1 }),
   scanInactiveMasterInterval: int(250, 'Interval between scans for inactive masters. The default in Apache RocketMQ is 5000.', {
-    correct: within(10, 60_000),
+    correct: clampedTo(10, 60_000),
     unit: 'ms',
   }),
 };

@@ -1,5 +1,5 @@
 import { accessSettings } from '../auth/index.js';
-import { bool, int, MIB, type SettingsOf, text, within } from '../base/index.js';
+import { bool, int, MIB, type SettingsOf, text, clampedTo } from '../base/index.js';
 import { controllerSettings } from '../controller/index.js';
 import { tlsSettings } from '../remoting/index.js';
 
@@ -57,11 +57,11 @@ export const namesrvSettings = {
   ),
   needWaitForService: bool(false, 'Whether route requests are rejected after startup until brokers have had time to register.'),
   waitSecondsForService: int(45, 'How long route requests are rejected after startup when needWaitForService is enabled.', {
-    correct: within(0, 3600),
+    correct: clampedTo(0, 3600),
     unit: 's',
   }),
   scanNotActiveBrokerInterval: int(5000, 'Interval between scans for inactive brokers.', {
-    correct: within(100, 3_600_000),
+    correct: clampedTo(100, 3_600_000),
     unit: 'ms',
   }),
   clientRequestThreadPoolQueueCapacity: int(50_000, 'Maximum number of running or queued route requests.', { min: 1 }),

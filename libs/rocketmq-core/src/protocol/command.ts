@@ -110,7 +110,7 @@ export const subscriptionVersion: Kind<number> = {
 const parsed = <T>(kind: Kind<T>, text: string, field: string): T | undefined =>
   (text === '' || text === 'null') && kind.write === writeNumber ? undefined : kind.parse(text, field);
 
-export interface Field<T> {
+interface Field<T> {
   readonly kind: Kind<T>;
   /** Whether the encoder may omit the field. The decoder accepts any missing field, because peers omit fields. */
   readonly optional: boolean;

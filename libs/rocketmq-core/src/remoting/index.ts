@@ -31,3 +31,7 @@ export {
   withConfigFile,
   type TlsSettings,
 } from './tls-settings.js';
+export { Budget } from './budget.js';
+export { withLimitedWarnings } from './limited-warnings.js';
+export { bind } from './sockets/listen.js';
+export { outgoingTlsOptions } from './tls-settings.js';

@@ -1,2 +1,11 @@
-// The entry for the other layers. Names that are added here stay private; sibling packages get them through `internal`.
-export * from './public.js';
+export { grpcSettings, withGrpcEndpoint, type GrpcSettings } from './grpc-settings.js';
+export { LOST_LINES_METRIC, type LogStream, programLogger } from './log-output.js';
+export { managementAsks, managementCertificate, managementProblem, managementSettings } from './management-settings.js';
+export { runProgram, settingsOfFile, type CommandLine, type ProcessDoor } from './program.js';
+export type { Service } from './service-run.js';
+export { reviewConfig } from './settings-review.js';
+export { tlsInEffect } from './tls-in-effect.js';
+export { withoutFlagValue } from './unknown-flag.js';
+export { applicationFeatures } from './application-features.js';
+export { boundedEntry } from './log-entry.js';
+export { runService } from './service-run.js';

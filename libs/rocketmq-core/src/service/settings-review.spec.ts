@@ -1,4 +1,4 @@
-import { bool, int, text, within } from '../base/index.js';
+import { bool, int, text, clampedTo } from '../base/index.js';
 import { apacheSettings } from './apache-settings.js';
 import { reviewConfig, reviewSettings } from './settings-review.js';
 import { collectSettings } from './settings-source.js';
@@ -84,7 +84,7 @@ describe('reviewSettings', () => {
 });
 
 describe('a number that a setting corrects', () => {
-  const ranged = { period: int(30, 'Period.', { correct: within(10, 60) }), limit: int(1, 'Limit.') };
+  const ranged = { period: int(30, 'Period.', { correct: clampedTo(10, 60) }), limit: int(1, 'Limit.') };
   const warningsOf = (file: string) => reviewSettings(ranged, collectSettings(ranged, { file, env: {}, flags: new Map() })).warnings;
 
   it('is named with the number in effect', () => {

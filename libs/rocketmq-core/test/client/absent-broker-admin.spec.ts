@@ -1,6 +1,6 @@
-import { type AdminClient, type ClientInstance, dlqTopic } from '../../src/client/index.js';
+import type { AdminClient, ClientInstance } from '../../src/client/index.js';
 import { NameServer, type NameServerOptions } from '../../src/namesrv/index.js';
-import { BROKER_RECORDS_NAMESPACE } from '../../src/protocol/index.js';
+import { BROKER_RECORDS_NAMESPACE, dlqTopic } from '../../src/protocol/index.js';
 import { MemoryFileSystem } from '../../testing/index.js';
 import { Cluster } from './cluster.js';
 

@@ -5,8 +5,8 @@ import {
   type MessageSelector,
   type Producer,
   type ReceivedMessage,
-  ResponseCode,
 } from '../../src/client/index.js';
+import { ResponseCode } from '../../src/protocol/index.js';
 import { Cluster, Inbox } from './cluster.js';
 
 const texts = (messages: readonly ReceivedMessage[]) => messages.map((message) => message.body.toString()).sort();

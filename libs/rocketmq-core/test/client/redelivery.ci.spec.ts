@@ -2,12 +2,12 @@ import type { BrokerConfig } from '../../src/broker/index.js';
 import {
   type ClientInstance,
   type ConsumeContext,
-  dlqTopic,
   movePileUp,
   type Producer,
   type PushConsumerOptions,
   type ReceivedMessage,
 } from '../../src/client/index.js';
+import { dlqTopic } from '../../src/protocol/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Cluster, Inbox } from './cluster.js';
 

@@ -1,6 +1,6 @@
-import { ClientInstance, dlqTopic, isSendFailed, type Producer } from '../../src/client/index.js';
+import { ClientInstance, isSendFailed, type Producer } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
-import { type MessageExt } from '../../src/protocol/index.js';
+import { dlqTopic, type MessageExt } from '../../src/protocol/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import type { SeededRandom } from '../../testing/index.js';
 import { Auditor, insist, pause } from './auditor.js';

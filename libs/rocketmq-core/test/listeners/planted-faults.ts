@@ -149,7 +149,7 @@ export const plantedFaults = {
           return original['search'].call(
             this,
             run,
-            limits?.map(() => 1),
+            limits.map(() => 1),
           );
         },
       })),

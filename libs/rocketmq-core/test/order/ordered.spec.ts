@@ -1,14 +1,12 @@
 import { deferred } from '../../src/base/index.js';
+import type { ClientInstance, MessageQueue, Producer, PushConsumer, PushConsumerOptions, ReceivedMessage } from '../../src/client/index.js';
 import {
-  type ClientInstance,
   dlqTopic,
-  type MessageQueue,
-  type Producer,
-  type PushConsumer,
-  type PushConsumerOptions,
-  type ReceivedMessage,
-} from '../../src/client/index.js';
-import { encodeLockBatchRequestBody, encodeUnlockBatchRequestBody, LockBatchMq, UnlockBatchMq } from '../../src/protocol/index.js';
+  encodeLockBatchRequestBody,
+  encodeUnlockBatchRequestBody,
+  LockBatchMq,
+  UnlockBatchMq,
+} from '../../src/protocol/index.js';
 import { RemotingClient } from '../../src/remoting/index.js';
 import { silentLogger, SystemClock } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';

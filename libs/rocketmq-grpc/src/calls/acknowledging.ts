@@ -1,4 +1,4 @@
-import { ORDERED_REVIVE_QUEUE } from 'rocketmq-core/protocol';
+import { ORDERED_REVIVE_QUEUE } from 'rocketmq-core/internal/protocol';
 import { pauseAfter } from '../clients/retry-policy.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { type Receipt, receiptHandleOf, receiptOf } from '../messages/handles.js';

@@ -1,4 +1,4 @@
-import type { Need } from 'rocketmq-core/gateway';
+import type { Need } from 'rocketmq-core/internal/auth';
 import type { Client } from '../clients/client.js';
 import { retryPolicyOf } from '../clients/retry-policy.js';
 import { ClientType, Code } from '../wire/enums.js';

@@ -1,6 +1,8 @@
 import { constants } from 'node:http2';
-import { KIB, MIB, RefusalLog, SerialQueue } from 'rocketmq-core/gateway';
-import { formatHost } from 'rocketmq-core/protocol';
+import { KIB, MIB } from 'rocketmq-core/internal/base';
+import { RefusalLog } from 'rocketmq-core/internal/remoting';
+import { SerialQueue } from 'rocketmq-core/internal/runtime';
+import { formatHost } from 'rocketmq-core/internal/protocol';
 import type { ClientIdentity } from '../cluster/broker-link.js';
 import type { Call, SizeLimit } from '../server/call.js';
 import { Code } from '../wire/enums.js';

@@ -1,4 +1,4 @@
-import { KIB } from 'rocketmq-core/gateway';
+import { KIB } from 'rocketmq-core/internal/base';
 import type { Call } from '../server/call.js';
 import type { Codec } from '../wire/codec.js';
 import { Code } from '../wire/enums.js';

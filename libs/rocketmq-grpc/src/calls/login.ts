@@ -1,5 +1,7 @@
-import { type GatewayHost, isRequestRejected, type Need } from 'rocketmq-core/gateway';
-import { LanguageCode, type LanguageName } from 'rocketmq-core/protocol';
+import type { GatewayHost } from 'rocketmq-core/internal/broker';
+import { isRequestRejected } from 'rocketmq-core/internal/base';
+import type { Need } from 'rocketmq-core/internal/auth';
+import { LanguageCode, type LanguageName } from 'rocketmq-core/internal/protocol';
 import type { ClientIdentity } from '../cluster/broker-link.js';
 import type { Call } from '../server/call.js';
 import { Code } from '../wire/enums.js';

@@ -1,5 +1,6 @@
-import { type Clock, type Logger, type Need, needOfTopic } from 'rocketmq-core/gateway';
-import type { GrpcSettings } from 'rocketmq-core/service';
+import type { Clock, Logger } from 'rocketmq-core/internal/runtime';
+import { needOfTopic, type Need } from 'rocketmq-core/internal/auth';
+import type { GrpcSettings } from 'rocketmq-core/internal/service';
 import type { ClientTable } from '../clients/client-table.js';
 import type { Client } from '../clients/client.js';
 import type { Cluster } from '../cluster/cluster.js';

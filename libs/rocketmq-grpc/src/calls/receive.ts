@@ -1,5 +1,6 @@
-import { countdown, KIB, messageOf, MIB } from 'rocketmq-core/gateway';
-import { javaHashCode, PropertyName, type SubscriptionGroupConfig } from 'rocketmq-core/protocol';
+import { countdown } from 'rocketmq-core/internal/runtime';
+import { KIB, messageOf, MIB } from 'rocketmq-core/internal/base';
+import { javaHashCode, PropertyName, type SubscriptionGroupConfig } from 'rocketmq-core/internal/protocol';
 import { IN_BACKGROUND, RENEWAL_MS } from '../clients/leases.js';
 import type { Popped, Wanted } from '../clients/polling.js';
 import { deliveredMessageOf } from '../messages/delivered-message.js';

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
-import { endpointOf, type Logger } from 'rocketmq-core/gateway';
-import { isReadable, isWriteable, MASTER_ID, type QueueData, queuesOf } from 'rocketmq-core/protocol';
+import { endpointOf } from 'rocketmq-core/internal/remoting';
+import type { Logger } from 'rocketmq-core/internal/runtime';
+import { isReadable, isWriteable, MASTER_ID, queuesOf, type QueueData } from 'rocketmq-core/internal/protocol';
 import type { ClientIdentity } from '../cluster/broker-link.js';
 import type { Call } from '../server/call.js';
 import { AddressScheme, Code, MessageType, Permission } from '../wire/enums.js';

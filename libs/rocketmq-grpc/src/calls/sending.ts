@@ -1,4 +1,4 @@
-import type { Need } from 'rocketmq-core/gateway';
+import type { Need } from 'rocketmq-core/internal/auth';
 import {
   AUTO_CREATE_QUEUES,
   AUTO_CREATE_TOPIC,
@@ -14,9 +14,9 @@ import {
   PropertyName,
   RecallMessage,
   SendMessageV2,
-  type TransactionType,
   withTransactionType,
-} from 'rocketmq-core/protocol';
+  type TransactionType,
+} from 'rocketmq-core/internal/protocol';
 import type { Cluster } from '../cluster/cluster.js';
 import { halfPlaceOf, transactionIdOf } from '../messages/handles.js';
 import { messageTypeOf } from '../messages/message-type.js';

@@ -1,4 +1,4 @@
-import type { Clock } from 'rocketmq-core/gateway';
+import type { Clock } from 'rocketmq-core/internal/runtime';
 
 /** A few milliseconds of work. */
 const CALLS_PER_TURN = 64;

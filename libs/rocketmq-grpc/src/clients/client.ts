@@ -1,4 +1,5 @@
-import { deferred, waitAtMost } from 'rocketmq-core/gateway';
+import { deferred } from 'rocketmq-core/internal/base';
+import { waitAtMost } from 'rocketmq-core/internal/runtime';
 import { BrokerLink, type ClientIdentity, type LinkParts } from '../cluster/broker-link.js';
 import type { Call, Channel } from '../server/call.js';
 import { Roster } from '../server/roster.js';

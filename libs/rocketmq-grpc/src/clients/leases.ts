@@ -1,4 +1,4 @@
-import type { Clock } from 'rocketmq-core/gateway';
+import type { Clock } from 'rocketmq-core/internal/runtime';
 import {
   AckMessage,
   ChangeMessageInvisibletime,
@@ -7,7 +7,7 @@ import {
   ORDERED_REVIVE_QUEUE,
   ResponseCode,
   storedPopTopic,
-} from 'rocketmq-core/protocol';
+} from 'rocketmq-core/internal/protocol';
 import { type BrokerLink, oneAttempt, type Patience } from '../cluster/broker-link.js';
 import type { Receipt } from '../messages/handles.js';
 import { succeeded } from '../wire/status.js';

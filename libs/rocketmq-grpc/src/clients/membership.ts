@@ -1,12 +1,12 @@
-import { KIB } from 'rocketmq-core/gateway';
+import { KIB } from 'rocketmq-core/internal/base';
 import {
-  type ConsumerData,
   encodeHeartbeatData,
   FROM_GRPC_CLIENT,
   HeartBeat,
-  type SubscriptionData,
   UnregisterClient,
-} from 'rocketmq-core/protocol';
+  type ConsumerData,
+  type SubscriptionData,
+} from 'rocketmq-core/internal/protocol';
 import type { BrokerLink, LinkParts } from '../cluster/broker-link.js';
 import type { TopicRoute } from '../cluster/topic-route.js';
 import { Code } from '../wire/enums.js';

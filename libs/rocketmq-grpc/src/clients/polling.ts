@@ -1,5 +1,14 @@
-import { type Answer, countdown, poppedMessages, sleep } from 'rocketmq-core/gateway';
-import { FROM_GRPC_CLIENT, type MessageExt, Notification, PopMessage, ResponseCode, type SubscriptionData } from 'rocketmq-core/protocol';
+import type { Answer } from 'rocketmq-core/internal/remoting';
+import { countdown, sleep } from 'rocketmq-core/internal/runtime';
+import { poppedMessages } from 'rocketmq-core/internal/client';
+import {
+  FROM_GRPC_CLIENT,
+  Notification,
+  PopMessage,
+  ResponseCode,
+  type MessageExt,
+  type SubscriptionData,
+} from 'rocketmq-core/internal/protocol';
 import { type BrokerLink, type LinkParts, oneAttempt, type Patience } from '../cluster/broker-link.js';
 import type { TopicRoute } from '../cluster/topic-route.js';
 import type { Receipt } from '../messages/handles.js';

@@ -1,9 +1,10 @@
 // The requests that brokers send to a client, passed on by its telemetry stream. As Java: GrpcClientChannel.
-import { clientProperties, type Clock, type Request, route, type Route } from 'rocketmq-core/gateway';
+import { clientProperties } from 'rocketmq-core/internal/client';
+import type { Clock } from 'rocketmq-core/internal/runtime';
+import { route, type Request, type Route } from 'rocketmq-core/internal/remoting';
 import {
   CheckTransactionState,
   ConsumeMessageDirectly,
-  type ConsumeResult,
   decodeRecord,
   encodeConsumeMessageDirectlyResult,
   encodeConsumerRunningInfo,
@@ -12,8 +13,9 @@ import {
   NotifyConsumerIdsChanged,
   ResetConsumerClientOffset,
   ResponseCode,
+  type ConsumeResult,
   type SubscriptionData,
-} from 'rocketmq-core/protocol';
+} from 'rocketmq-core/internal/protocol';
 import { deliveredMessageOf } from '../messages/delivered-message.js';
 import { transactionIdOf } from '../messages/handles.js';
 import { Code } from '../wire/enums.js';

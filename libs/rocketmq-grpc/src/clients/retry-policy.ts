@@ -1,4 +1,4 @@
-import { GroupRetryPolicy, type SubscriptionGroupConfig } from 'rocketmq-core/protocol';
+import { GroupRetryPolicy, type SubscriptionGroupConfig } from 'rocketmq-core/internal/protocol';
 import type { Encodable } from '../wire/schema.js';
 import { timeOf } from '../wire/times.js';
 

@@ -1,4 +1,5 @@
-import { type Clock, deferred, type Timer } from 'rocketmq-core/gateway';
+import type { Clock, Timer } from 'rocketmq-core/internal/runtime';
+import { deferred } from 'rocketmq-core/internal/base';
 import type { Call } from '../server/call.js';
 import type { Codec } from '../wire/codec.js';
 import type { Decoded, Encodable } from '../wire/schema.js';

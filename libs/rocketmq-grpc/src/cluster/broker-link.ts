@@ -1,19 +1,16 @@
+import { addressOf } from 'rocketmq-core/internal/broker';
+import { RemotingClient, type Answer, type Network, type Route, type TlsClient } from 'rocketmq-core/internal/remoting';
+import { countdown, sleep, type Clock, type Logger } from 'rocketmq-core/internal/runtime';
+import { isOperationFailed, OperationFailed } from 'rocketmq-core/internal/base';
+import { requestSigning } from 'rocketmq-core/internal/client';
 import {
-  addressOf,
-  type Answer,
-  type Clock,
-  countdown,
-  isOperationFailed,
-  type Logger,
-  type Network,
-  OperationFailed,
-  RemotingClient,
-  requestSigning,
-  type Route,
-  sleep,
-  type TlsClient,
-} from 'rocketmq-core/gateway';
-import { type Command, type HeaderOf, type HostAddress, type LanguageName, ResponseCode, SendMessageV2 } from 'rocketmq-core/protocol';
+  ResponseCode,
+  SendMessageV2,
+  type Command,
+  type HeaderOf,
+  type HostAddress,
+  type LanguageName,
+} from 'rocketmq-core/internal/protocol';
 import { Roster } from '../server/roster.js';
 import { type Cluster, RECENT_MS } from './cluster.js';
 import type { TopicRoute } from './topic-route.js';

@@ -1,19 +1,23 @@
-import { type Answer, type Clock, type GatewayHost, OperationFailed, QueueCursor } from 'rocketmq-core/gateway';
+import type { Answer } from 'rocketmq-core/internal/remoting';
+import type { Clock } from 'rocketmq-core/internal/runtime';
+import type { GatewayHost } from 'rocketmq-core/internal/broker';
+import { OperationFailed } from 'rocketmq-core/internal/base';
+import { QueueCursor } from 'rocketmq-core/internal/client';
 import {
   AUTO_CREATE_TOPIC,
-  type Command,
   decodeSubscriptionGroupConfig,
   decodeTopicConfig,
   decodeTopicRouteData,
   GetRouteinfoByTopic,
   GetSubscriptiongroupConfig,
   GetTopicConfig,
-  type HeaderOf,
   ResponseCode,
+  type Command,
+  type HeaderOf,
   type SubscriptionGroupConfig,
   type TopicConfig,
   type TopicRouteData,
-} from 'rocketmq-core/protocol';
+} from 'rocketmq-core/internal/protocol';
 import { Code } from '../wire/enums.js';
 import { refuse, succeeded } from '../wire/status.js';
 import { Lookups } from './lookups.js';

@@ -1,4 +1,4 @@
-import type { Clock } from 'rocketmq-core/gateway';
+import type { Clock } from 'rocketmq-core/internal/runtime';
 
 /** After this time a value is looked up again, in the background. */
 const FRESH_MS = 3000;

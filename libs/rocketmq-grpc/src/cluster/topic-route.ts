@@ -1,4 +1,4 @@
-import { publishQueuesOf, type QueueCursor } from 'rocketmq-core/gateway';
+import { publishQueuesOf, type QueueCursor } from 'rocketmq-core/internal/client';
 import {
   AUTO_CREATE_QUEUES,
   compareQueues,
@@ -10,7 +10,7 @@ import {
   type MessageQueue,
   type QueueData,
   type TopicRouteData,
-} from 'rocketmq-core/protocol';
+} from 'rocketmq-core/internal/protocol';
 import { Code } from '../wire/enums.js';
 import { refuse } from '../wire/status.js';
 

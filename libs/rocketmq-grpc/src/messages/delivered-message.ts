@@ -1,6 +1,6 @@
 // Turns a stored message into that of an SDK. As Java: GrpcConverter.buildMessage.
 import { hash } from 'node:crypto';
-import { MIB, shardingKeyOf } from 'rocketmq-core/gateway';
+import { MIB } from 'rocketmq-core/internal/base';
 import {
   compressionType,
   decompress,
@@ -8,10 +8,11 @@ import {
   formatIp,
   isCompressed,
   isReservedProperty,
-  type MessageExt,
   offsetMessageId,
   PropertyName,
-} from 'rocketmq-core/protocol';
+  shardingKeyOf,
+  type MessageExt,
+} from 'rocketmq-core/internal/protocol';
 import { DigestType, Encoding, MessageType } from '../wire/enums.js';
 import type { Encodable } from '../wire/schema.js';
 import { timeOf, withinCalendar } from '../wire/times.js';

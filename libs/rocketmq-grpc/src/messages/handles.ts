@@ -1,5 +1,5 @@
 // The texts by which a client names a delivery or a half message. They hold all that a broker needs, so they are valid at every gateway.
-import { decodePopHandle, encodePopHandle, type PopHandle } from 'rocketmq-core/protocol';
+import { decodePopHandle, encodePopHandle, type PopHandle } from 'rocketmq-core/internal/protocol';
 import { Code } from '../wire/enums.js';
 import { refuse } from '../wire/status.js';
 

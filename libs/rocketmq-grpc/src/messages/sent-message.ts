@@ -1,7 +1,7 @@
 // Turns a message of an SDK into that of a remoting send. The limits and the codes of refusals are those of Apache's SendMessageActivity.
 import { unzipSync } from 'node:zlib';
-import { KIB, messageOf } from 'rocketmq-core/gateway';
-import { isReservedProperty, PropertyName } from 'rocketmq-core/protocol';
+import { KIB, messageOf } from 'rocketmq-core/internal/base';
+import { isReservedProperty, PropertyName } from 'rocketmq-core/internal/protocol';
 import { Code, Encoding, MessageType } from '../wire/enums.js';
 import type { Decoded } from '../wire/schema.js';
 import { refuse } from '../wire/status.js';

@@ -1,4 +1,5 @@
-import { Budget, defaultLimits, type GatewayHost } from 'rocketmq-core/gateway';
+import { Budget, defaultLimits } from 'rocketmq-core/internal/remoting';
+import type { GatewayHost } from 'rocketmq-core/internal/broker';
 
 /** The part of a budget that one connection uses. */
 class Allowance {

@@ -1,6 +1,7 @@
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
-import { type Clock, KIB, MIB } from 'rocketmq-core/gateway';
-import type { HostAddress } from 'rocketmq-core/protocol';
+import type { Clock } from 'rocketmq-core/internal/runtime';
+import { KIB, MIB } from 'rocketmq-core/internal/base';
+import type { HostAddress } from 'rocketmq-core/internal/protocol';
 import { Code } from '../wire/enums.js';
 import { GrpcRefusal, GrpcStatus, refuse } from '../wire/status.js';
 import type { Allowances } from './allowances.js';

@@ -1,7 +1,9 @@
 import { constants, type IncomingHttpHeaders, performServerHandshake, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
-import { type Clock, deferred, type GatewayHost, KIB, type Logger, messageOf, MIB } from 'rocketmq-core/gateway';
-import { formatHost, type HostAddress } from 'rocketmq-core/protocol';
+import type { Clock, Logger } from 'rocketmq-core/internal/runtime';
+import { deferred, KIB, messageOf, MIB } from 'rocketmq-core/internal/base';
+import type { GatewayHost } from 'rocketmq-core/internal/broker';
+import { formatHost, type HostAddress } from 'rocketmq-core/internal/protocol';
 import { GrpcStatus } from '../wire/status.js';
 import type { Allowances } from './allowances.js';
 import { Call, type Channel, OVERHEAD_SIZE, WINDOW_SIZE } from './call.js';

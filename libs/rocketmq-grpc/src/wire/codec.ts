@@ -1,5 +1,5 @@
 import protobuf from 'protobufjs/light.js';
-import { messageOf } from 'rocketmq-core/gateway';
+import { messageOf } from 'rocketmq-core/internal/base';
 import { type Decoded, type Encodable, type Field, type MessageName, schema } from './schema.js';
 import { GrpcRefusal, GrpcStatus } from './status.js';
 

@@ -1,6 +1,6 @@
 // Checks of the parts that many requests have. Each throws a Refusal.
-import { subscriptionOf } from 'rocketmq-core/gateway';
-import { groupProblem, isSystemGroup, isSystemTopic, type SubscriptionData, topicProblem } from 'rocketmq-core/protocol';
+import { subscriptionOf } from 'rocketmq-core/internal/broker';
+import { groupProblem, isSystemGroup, isSystemTopic, topicProblem, type SubscriptionData } from 'rocketmq-core/internal/protocol';
 import { Code, FilterType } from './enums.js';
 import type { Decoded } from './schema.js';
 import { refuse } from './status.js';

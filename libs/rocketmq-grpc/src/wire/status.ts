@@ -1,5 +1,5 @@
-import { isOperationFailed, messageOf } from 'rocketmq-core/gateway';
-import { ResponseCode } from 'rocketmq-core/protocol';
+import { isOperationFailed, messageOf } from 'rocketmq-core/internal/base';
+import { ResponseCode } from 'rocketmq-core/internal/protocol';
 import { Code } from './enums.js';
 import type { Decoded } from './schema.js';
 

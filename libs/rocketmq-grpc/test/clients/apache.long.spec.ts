@@ -1,8 +1,10 @@
 // A scene that fails here too shows a fault of the client.
 import { join } from 'node:path';
-import { RemotingClient, requestSigning, SystemClock } from 'rocketmq-core/gateway';
-import { PollingInfo } from 'rocketmq-core/protocol';
-import { freeListenPort } from 'rocketmq-core/testing';
+import { RemotingClient } from 'rocketmq-core/internal/remoting';
+import { requestSigning } from 'rocketmq-core/internal/client';
+import { SystemClock } from 'rocketmq-core/internal/runtime';
+import { PollingInfo } from 'rocketmq-core/internal/protocol';
+import { freeListenPort } from 'rocketmq-core/internal/testing';
 import { startJavaBroker, startJavaProxy } from '../../../rocketmq-core/test/kit/java-cluster.js';
 import { userProviders } from '../../../rocketmq-core/test/kit/java-secured-cluster.js';
 import { root } from '../kit/bed.js';

@@ -1,4 +1,4 @@
-import { freeListenPort } from 'rocketmq-core/testing';
+import { freeListenPort } from 'rocketmq-core/internal/testing';
 import { buildServers, startBrokerProgram } from '../kit/programs.js';
 import { playScenes } from './scenes.js';
 import { brokerSettings, gatewaySettings, type StartServers } from './stage.js';

@@ -1,6 +1,6 @@
 // What each published client does with a Nest application, at our servers and at Apache's.
 import type { ReceivedMessage } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { clients, type Kind, type PublishedClient } from './driver.js';
 import { Stage, type StartServers } from './stage.js';
 

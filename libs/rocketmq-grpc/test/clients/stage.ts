@@ -11,7 +11,7 @@ import {
 } from 'nest-rocketmq';
 import { ClientInstance, type ReceivedMessage } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { temporaryFolder } from '../../../rocketmq-core/testing/temporary-folder.js';
 import { root, secured } from '../kit/bed.js';
 import { Driver, type Kind, type PublishedClient, warmUp } from './driver.js';

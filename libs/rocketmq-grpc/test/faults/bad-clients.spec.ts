@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
-import { SeededRandom } from 'rocketmq-core/testing';
+import { SeededRandom } from 'rocketmq-core/internal/testing';
 import { isLong } from '../../../rocketmq-core/test/kit/sizes.js';
 import { temporaryFolder } from '../../../rocketmq-core/testing/temporary-folder.js';
 import { buildServers, startBrokerProgram } from '../kit/programs.js';

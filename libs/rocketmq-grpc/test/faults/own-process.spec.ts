@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { ClientInstance, type ClientOptions } from 'rocketmq-core/client';
 import { NameServer, type NamesrvConfig } from 'rocketmq-core/namesrv';
-import { eventually, freeListenPort } from 'rocketmq-core/testing';
+import { eventually, freeListenPort } from 'rocketmq-core/internal/testing';
 import { TestAuthority } from '../../../rocketmq-core/testing/certificates.js';
 import { temporaryFolder } from '../../../rocketmq-core/testing/temporary-folder.js';
 import { root, secured } from '../kit/bed.js';

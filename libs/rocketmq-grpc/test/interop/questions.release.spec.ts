@@ -1,5 +1,5 @@
 import { ClientInstance } from 'rocketmq-core/client';
-import { freeListenPort } from 'rocketmq-core/testing';
+import { freeListenPort } from 'rocketmq-core/internal/testing';
 import { type ApacheKind, apacheServers } from '../../../rocketmq-core/test/interop/clusters.js';
 import { startJavaProxy } from '../../../rocketmq-core/test/kit/java-cluster.js';
 import { Questions, questionSettings } from '../kit/questions.js';

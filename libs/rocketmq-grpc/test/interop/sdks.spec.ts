@@ -6,7 +6,7 @@ import { RocketMQContext, RocketMQListener, RocketMQModule, RocketMQTemplate } f
 import { Ctx } from '@nestjs/microservices';
 import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { eventually, freeListenPort } from 'rocketmq-core/testing';
+import { eventually, freeListenPort } from 'rocketmq-core/internal/testing';
 import { apacheClassPath, compiledClasses } from '../../../rocketmq-core/test/kit/java-artifacts.js';
 import { JavaDriver } from '../../../rocketmq-core/test/kit/java-driver.js';
 import { TestAuthority } from '../../../rocketmq-core/testing/certificates.js';

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { Broker, type BrokerOptions, type NewUser } from 'rocketmq-core/broker';
 import { ClientInstance } from 'rocketmq-core/client';
-import { type Clock, SystemClock, type Timer } from 'rocketmq-core/gateway';
+import { SystemClock, type Clock, type Logger, type Timer } from 'rocketmq-core/internal/runtime';
 import { NameServer } from 'rocketmq-core/namesrv';
-import type { GrpcSettings, Logger } from 'rocketmq-core/service';
+import type { GrpcSettings } from 'rocketmq-core/internal/service';
 import { temporaryFolder } from '../../../rocketmq-core/testing/temporary-folder.js';
 import { Gateway } from '../../src/index.js';
 import { RawClient } from './raw-client.js';

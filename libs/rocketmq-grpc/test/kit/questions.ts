@@ -1,7 +1,7 @@
 // Good and bad calls, asked of our gateway and of Apache's proxy 5.5.1. Each names the answer of Apache, and ours where that differs.
 import { deflateSync } from 'node:zlib';
 import type { ClientInstance } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import {
   type Delivered,
   handleOf,

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Broker } from 'rocketmq-core/broker';
-import { messageOf } from 'rocketmq-core/internal';
+import { messageOf, OperationFailed } from 'rocketmq-core/internal/base';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { grpcSettings, type Logger, OperationFailed, withGrpcEndpoint } from 'rocketmq-core/service';
+import { grpcSettings, withGrpcEndpoint } from 'rocketmq-core/internal/service';
+import type { Logger } from 'rocketmq-core/internal/runtime';
 import { BrokerHost, serveManagement } from '../monitoring/index.js';
 import { devBrokerSettings } from './dev-settings.js';
 

@@ -1,5 +1,6 @@
 import type { BrokerConfig } from 'rocketmq-core/broker';
-import { applicationFeatures, smallFileSizes } from 'rocketmq-core/internal';
+import { applicationFeatures } from 'rocketmq-core/internal/service';
+import { smallFileSizes } from 'rocketmq-core/internal/base';
 
 const MIB = 1024 * 1024;
 

@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { messageOf, runService, SystemClock } from 'rocketmq-core/internal';
-import { type Logger, OperationFailed, type ProcessDoor, programLogger, type Service } from 'rocketmq-core/service';
+import { messageOf, OperationFailed } from 'rocketmq-core/internal/base';
+import { programLogger, runService, type ProcessDoor, type Service } from 'rocketmq-core/internal/service';
+import { SystemClock, type Logger } from 'rocketmq-core/internal/runtime';
 import { type DevAddresses, DevCluster, type DevOptions } from './dev-cluster.js';
 
 const STOP_TIMEOUT_MS = 5000;

@@ -1,16 +1,11 @@
 import { Controller, Get, Module } from '@nestjs/common';
-import { controllerReadiness, type Management, openManagement } from './index.js';
+import { type Management, openManagement } from './public.js';
 
 @Controller()
 class Pages {
   @Get('healthz')
   health() {
     return { status: 'up' };
-  }
-
-  @Get('readyz/controller')
-  controller() {
-    return controllerReadiness({ role: 'candidate', problem: 'no majority' });
   }
 
   @Get('metrics')
@@ -52,11 +47,6 @@ describe('a management address with Nest controllers that asks for a user', () =
 
   it('tells load balancers whether the server is well', async () => {
     expect(await ask('healthz')).toEqual([200, '{"status":"up"}']);
-  });
-
-  it('answers 503 for a controller that takes no part', async () => {
-    expect(await ask('readyz/controller')).toEqual([503, '{"status":"down","reason":"no majority"}']);
-    expect(controllerReadiness({ role: 'leader', problem: undefined })).toEqual({ status: 'ready', role: 'leader' });
   });
 
   it('names a port that is taken, and gives way when that is the default', async () => {

@@ -4,7 +4,7 @@ import { NestFactory } from '@nestjs/core';
 import type { NestExpressApplication } from '@nestjs/platform-express';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Server } from 'node:https';
-import type { Logger } from 'rocketmq-core/service';
+import type { Logger } from 'rocketmq-core/internal/runtime';
 import { isAllowed, LOGIN_CHALLENGE } from '../monitoring/login.js';
 import { httpsOptionsOf, type Management, type ManagementOptions, openPort } from '../monitoring/management-port.js';
 

@@ -1,7 +1,8 @@
 import type { Broker, BrokerHealth, Metric, Replica } from 'rocketmq-core/broker';
-import { countdown, silentLogger, SystemClock } from 'rocketmq-core/internal';
-import { controllerMetrics, type ControllerStatus, type NameServer } from 'rocketmq-core/namesrv';
-import type { GrpcSettings, Logger } from 'rocketmq-core/service';
+import { countdown, silentLogger, SystemClock, type Logger } from 'rocketmq-core/internal/runtime';
+import type { ControllerStatus, NameServer } from 'rocketmq-core/namesrv';
+import { controllerMetrics } from 'rocketmq-core/internal/namesrv';
+import type { GrpcSettings } from 'rocketmq-core/internal/service';
 import type { Gateway } from 'rocketmq-grpc';
 import { openGateway } from './open-gateway.js';
 import { PauseWatch } from './pause-watch.js';

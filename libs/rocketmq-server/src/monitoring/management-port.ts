@@ -1,5 +1,6 @@
-import { messageOf } from 'rocketmq-core/internal';
-import type { Logger, managementCertificate } from 'rocketmq-core/service';
+import { messageOf } from 'rocketmq-core/internal/base';
+import type { Logger } from 'rocketmq-core/internal/runtime';
+import type { managementCertificate } from 'rocketmq-core/internal/service';
 import type { MayRead } from './login.js';
 
 /** As on the other ports. Node's default is two minutes. */

@@ -1,5 +1,5 @@
 import type { Metric } from 'rocketmq-core/broker';
-import { joinInSlices, SystemClock } from 'rocketmq-core/internal';
+import { joinInSlices, SystemClock } from 'rocketmq-core/internal/runtime';
 
 type Labels = Metric['samples'][number]['labels'];
 

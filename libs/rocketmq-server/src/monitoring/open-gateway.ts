@@ -1,4 +1,5 @@
-import { type Logger, OperationFailed } from 'rocketmq-core/service';
+import type { Logger } from 'rocketmq-core/internal/runtime';
+import { OperationFailed } from 'rocketmq-core/internal/base';
 import type { Gateway, GatewayOptions } from 'rocketmq-grpc';
 
 const MISSING = 'gRPC clients cannot connect: install the rocketmq-grpc package alongside rocketmq-server, using the same version';

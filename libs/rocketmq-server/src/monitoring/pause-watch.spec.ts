@@ -1,4 +1,4 @@
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { PauseWatch } from './pause-watch.js';
 
 it.each([

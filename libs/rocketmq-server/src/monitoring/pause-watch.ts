@@ -1,6 +1,5 @@
 import type { Metric } from 'rocketmq-core/broker';
-import { type Clock, Loop } from 'rocketmq-core/internal';
-import type { Logger } from 'rocketmq-core/service';
+import { Loop, type Clock, type Logger } from 'rocketmq-core/internal/runtime';
 
 const PERIOD_MS = 100;
 const PAUSE_MS = 1000;

@@ -1,6 +1,6 @@
 import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import type { Metric } from 'rocketmq-core/broker';
-import { messageOf } from 'rocketmq-core/internal';
+import { messageOf } from 'rocketmq-core/internal/base';
 import { isAllowed, LOGIN_CHALLENGE } from './login.js';
 import type { ManagementOptions } from './management-port.js';
 
@@ -34,7 +34,7 @@ const JSON_TYPE = { 'Content-Type': 'application/json; charset=utf-8' };
 const METRICS_TYPE = { 'Content-Type': 'text/plain; version=0.0.4; charset=utf-8' };
 
 /** Whether the controller of a process takes part in fail-overs. */
-export function controllerHealth(controller: ControllerState) {
+function controllerHealth(controller: ControllerState) {
   if (controller === undefined) return { status: 'off' } as const;
   if (controller.problem !== undefined) return { status: 'down', reason: controller.problem } as const;
   return { status: 'ready', role: controller.role } as const;

@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Metric } from 'rocketmq-core/broker';
-import { type Logger, LOST_LINES_METRIC } from 'rocketmq-core/service';
+import type { Logger } from 'rocketmq-core/internal/runtime';
+import { LOST_LINES_METRIC } from 'rocketmq-core/internal/service';
 import { metricsText } from './metrics-text.js';
 
 /** Texts that are kept for clients that have not read them yet. A broker with thousands of groups prints tens of megabytes. */

@@ -1,4 +1,4 @@
-import { DLQ_PREFIX, TRACE_TOPIC } from 'rocketmq-core/internal';
+import { DLQ_PREFIX, TRACE_TOPIC } from 'rocketmq-core/internal/protocol';
 
 interface PolicyEntry {
   readonly resource: string;

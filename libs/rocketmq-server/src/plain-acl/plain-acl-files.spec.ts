@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { Logger } from 'rocketmq-core/service';
+import type { Logger } from 'rocketmq-core/internal/runtime';
 import { readPlainAclFiles } from './plain-acl-files.js';
 
 /** As Apache 4.9 ships it, with more permissions. */

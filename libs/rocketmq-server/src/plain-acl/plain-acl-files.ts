@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeText, type Logger } from 'rocketmq-core/service';
+import { decodeText, type Logger } from 'rocketmq-core/internal/runtime';
 import type { MigratedUser } from './account-policies.js';
 import { readPlainAcl, type MigratedAccount } from './plain-acl.js';
 

@@ -1,4 +1,4 @@
-import { isRetryTopic, RETRY_PREFIX, TRACE_TOPIC } from 'rocketmq-core/internal';
+import { isRetryTopic, RETRY_PREFIX, TRACE_TOPIC } from 'rocketmq-core/internal/protocol';
 import { rightsOf, type Account, type MigratedUser, type Permission } from './account-policies.js';
 import { YamlFile } from './yaml-file.js';
 

@@ -1,6 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import { readFileSync } from 'node:fs';
-import { type CommandLine, type ProcessDoor, type SettingTable, withoutFlagValue } from 'rocketmq-core/service';
+import { withoutFlagValue, type CommandLine, type ProcessDoor } from 'rocketmq-core/internal/service';
+import type { SettingTable } from 'rocketmq-core/internal/base';
 
 interface PackageInfo {
   readonly name: string;

@@ -1,3 +1,3 @@
 export { readCommandLine } from './command-line.js';
-export { openLogger, type LogSettings } from './logging.js';
+export { openLogger } from './logging.js';
 export { runMain } from './main.js';

@@ -1,5 +1,6 @@
 import { pino } from 'pino';
-import { type Logger, type ProcessDoor, programLogger } from 'rocketmq-core/service';
+import type { Logger } from 'rocketmq-core/internal/runtime';
+import { programLogger, type ProcessDoor } from 'rocketmq-core/internal/service';
 
 export interface LogSettings {
   readonly logLevel: string;

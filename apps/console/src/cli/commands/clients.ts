@@ -1,5 +1,5 @@
 import type { ConsumerConnection, ConsumerRunningInfo } from 'rocketmq-core/client';
-import { isDlqTopic, versionName } from 'rocketmq-core/protocol';
+import { isDlqTopic, versionName } from 'rocketmq-core/internal/protocol';
 import { abandonedTransactions } from '../../server/routes/abandoned-transactions.js';
 import { problemsOfMember } from '../../server/routes/reported-problems.js';
 import { defineCommand, optional, required, unsupported, type ValuesOf } from '../definition/command.js';

@@ -1,5 +1,5 @@
 import type { DeadLetter, DeadLetterSelection } from 'rocketmq-core/client';
-import { dlqTopic } from 'rocketmq-core/protocol';
+import { dlqTopic } from 'rocketmq-core/internal/protocol';
 import { hasId, reasonContains } from '../../server/cluster/letter-filter.js';
 import { defaulted, defineCommand, flag, optional, type ValuesOf } from '../definition/command.js';
 import { NotFound, UsageError } from '../definition/errors.js';

@@ -1,4 +1,5 @@
-import { acrossBrokers, type BrokerNode } from 'rocketmq-core/client';
+import type { BrokerNode } from 'rocketmq-core/client';
+import { acrossBrokers } from 'rocketmq-core/internal/client';
 import type { Session } from '../definition/session.js';
 
 /** Describes each user and policy of a broker, with the command that deletes it. */

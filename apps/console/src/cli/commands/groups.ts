@@ -1,15 +1,20 @@
-import { acrossBrokers, dlqTopic, isRetryTopic, type MessageQueue, progressGroupOf, retryTopic, backlogOf } from 'rocketmq-core/client';
+import type { MessageQueue } from 'rocketmq-core/client';
+import { acrossBrokers, backlogOf, progressGroupOf } from 'rocketmq-core/internal/client';
 import {
+  dlqTopic,
   isDlqTopic,
   isPredefinedGroup,
+  isRetryTopic,
   isSystemGroup,
   isSystemTopic,
   messageRequestModes,
+  retryTopic,
   SubscriptionGroupConfig,
   topicOfPopRetry,
-} from 'rocketmq-core/protocol';
+} from 'rocketmq-core/internal/protocol';
 import { defaulted, defineCommand, optional, required, type ValuesOf } from '../definition/command.js';
-import { messageOf, UsageError } from '../definition/errors.js';
+import { UsageError } from '../definition/errors.js';
+import { messageOf } from 'rocketmq-core/internal/base';
 import type { Session } from '../definition/session.js';
 import { attributeChanges, boolean, expected, integer, name, oneOf, type ValueType } from '../definition/values.js';
 import { type BrokerScope, reportAbsent, warnOfAbsent } from './absent-brokers.js';

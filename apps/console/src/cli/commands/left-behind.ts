@@ -1,5 +1,5 @@
-import { retryTopic } from 'rocketmq-core/client';
-import { messageOf } from '../definition/errors.js';
+import { retryTopic } from 'rocketmq-core/internal/protocol';
+import { messageOf } from 'rocketmq-core/internal/base';
 import type { Session } from '../definition/session.js';
 
 /** The search for delayed retries has a limit, and a broker may not answer. */

@@ -3,10 +3,10 @@ import {
   type GroupSummary,
   isNoPermission,
   type MessageQueue,
-  retryTopic,
   type TopicQueue,
   type TopicRouteData,
 } from 'rocketmq-core/client';
+import { retryTopic } from 'rocketmq-core/internal/protocol';
 import { optional, required, type ValuesOf } from '../definition/command.js';
 import { NotFound, UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';

@@ -1,7 +1,8 @@
 import type { MessageTrace, ReceivedMessage } from 'rocketmq-core/client';
 import { delayOf } from '../../server/routes/message-rows.js';
 import { defaulted, defineCommand, flag, optional, required, unsupported, type ValuesOf } from '../definition/command.js';
-import { messageOf, NotFound, UsageError } from '../definition/errors.js';
+import { NotFound, UsageError } from '../definition/errors.js';
+import { messageOf } from 'rocketmq-core/internal/base';
 import type { Session } from '../definition/session.js';
 import { charset, integer, listOf, name, time } from '../definition/values.js';
 import { LargeList, type Report } from '../output/report.js';

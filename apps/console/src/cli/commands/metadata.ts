@@ -1,9 +1,11 @@
 import { open, readFile, rm, stat } from 'node:fs/promises';
-import { type ImportedItem, metadataKinds } from 'rocketmq-core/client';
-import { MetadataExport } from 'rocketmq-core/protocol';
-import { decodeText } from 'rocketmq-core/service';
+import type { ImportedItem } from 'rocketmq-core/client';
+import { metadataKinds } from 'rocketmq-core/internal/client';
+import { MetadataExport } from 'rocketmq-core/internal/protocol';
+import { decodeText } from 'rocketmq-core/internal/runtime';
 import { defineCommand, flag, optional, required, type ValuesOf } from '../definition/command.js';
-import { messageOf, UsageError } from '../definition/errors.js';
+import { UsageError } from '../definition/errors.js';
+import { messageOf } from 'rocketmq-core/internal/base';
 import type { Session } from '../definition/session.js';
 import { listOf, name, oneOf } from '../definition/values.js';
 import { brokerNameOption, type BrokerScope, onlyAbsent, reportAbsent } from './absent-brokers.js';

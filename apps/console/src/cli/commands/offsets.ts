@@ -1,4 +1,5 @@
-import { acrossBrokers, type ResetOptions } from 'rocketmq-core/client';
+import type { ResetOptions } from 'rocketmq-core/client';
+import { acrossBrokers } from 'rocketmq-core/internal/client';
 import { defaulted, defineCommand, flag, optional, required, unsupported, type ValuesOf } from '../definition/command.js';
 import { UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';

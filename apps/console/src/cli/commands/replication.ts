@@ -1,4 +1,4 @@
-import type { HARuntimeInfo } from 'rocketmq-core/protocol';
+import type { HARuntimeInfo } from 'rocketmq-core/internal/protocol';
 import { defineCommand, flag, optional, repeatable, required } from '../definition/command.js';
 import { NotFound } from '../definition/errors.js';
 import { address, integer, listOf, name } from '../definition/values.js';

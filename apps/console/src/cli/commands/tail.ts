@@ -1,13 +1,6 @@
-import {
-  isNoPermission,
-  isOperationFailed,
-  type MessageQueue,
-  messageTest,
-  type ReceivedMessage,
-  sleep,
-  SystemClock,
-  type TopicQueue,
-} from 'rocketmq-core/client';
+import { isNoPermission, isOperationFailed, type MessageQueue, type ReceivedMessage, type TopicQueue } from 'rocketmq-core/client';
+import { messageTest } from 'rocketmq-core/internal/client';
+import { sleep, SystemClock } from 'rocketmq-core/internal/runtime';
 import { defaulted, defineCommand, flag, optional } from '../definition/command.js';
 import type { Session } from '../definition/session.js';
 import { charset, integer, name } from '../definition/values.js';

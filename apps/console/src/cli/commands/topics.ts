@@ -1,5 +1,5 @@
-import { topicKind, backlogOf } from 'rocketmq-core/client';
-import { isDlqTopic, isRetryTopic } from 'rocketmq-core/protocol';
+import { backlogOf, topicKind } from 'rocketmq-core/internal/client';
+import { isDlqTopic, isRetryTopic } from 'rocketmq-core/internal/protocol';
 import { defineCommand, flag, optional } from '../definition/command.js';
 import type { Session } from '../definition/session.js';
 import { name } from '../definition/values.js';

@@ -1,4 +1,4 @@
-import { nearestName } from 'rocketmq-core/client';
+import { nearestName } from 'rocketmq-core/internal/base';
 import { UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
 

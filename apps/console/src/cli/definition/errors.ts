@@ -7,5 +7,3 @@ export class UsageError extends Error {
 export class NotFound extends Error {
   override readonly name = 'NotFound';
 }
-
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -14,7 +14,7 @@ import {
 import type { Problem } from '../../api/index.js';
 import { problemOf, problemOfNotice } from '../../server/api-error.js';
 import type { Output } from '../output/output.js';
-import { messageOf } from './errors.js';
+import { messageOf } from 'rocketmq-core/internal/base';
 
 const CONCURRENCY = 8;
 const SHUTDOWN_MS = 3000;

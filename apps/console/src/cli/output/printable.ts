@@ -1,4 +1,4 @@
-import { oneLine as printable } from 'rocketmq-core/service';
+import { oneLine as printable } from 'rocketmq-core/internal/base';
 
 export { printable };
 

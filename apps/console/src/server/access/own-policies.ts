@@ -1,5 +1,5 @@
-import { type AdminCallLimits, type AdminClient, isRetryTopic } from 'rocketmq-core/client';
-import { type AclInfo, commandByCode, type PermissionQuestion } from 'rocketmq-core/protocol';
+import type { AdminCallLimits, AdminClient } from 'rocketmq-core/client';
+import { commandByCode, isRetryTopic, type AclInfo, type PermissionQuestion } from 'rocketmq-core/internal/protocol';
 
 /** @param name undefined: some resource of the type */
 function covers(resource: string, { type, name }: PermissionQuestion): boolean {

@@ -1,4 +1,4 @@
-import type { PermissionQuestion } from 'rocketmq-core/protocol';
+import type { PermissionQuestion } from 'rocketmq-core/internal/protocol';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { hasLogin } from './login-check.js';
 import { readOwnPolicies } from './own-policies.js';

@@ -1,4 +1,5 @@
-import { type DeadLetter, messageTest, type ReceivedMessage } from 'rocketmq-core/client';
+import type { DeadLetter, ReceivedMessage } from 'rocketmq-core/client';
+import { messageTest } from 'rocketmq-core/internal/client';
 import type { ParsedInput } from '../../api/index.js';
 
 type LetterFilter = Omit<ParsedInput<'GET dead-letters.csv'>, 'group' | 'state'>;

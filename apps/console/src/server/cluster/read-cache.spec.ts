@@ -1,4 +1,4 @@
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { ReadCache } from './read-cache.js';
 
 describe('ReadCache', () => {

@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { type ClientInstance, type Clock, detached, dlqTopic, type RedriveOptions } from 'rocketmq-core/client';
+import type { ClientInstance, Clock, RedriveOptions } from 'rocketmq-core/client';
+import { detached } from 'rocketmq-core/internal/runtime';
+import { dlqTopic } from 'rocketmq-core/internal/protocol';
 import type { ParsedInput, ResendJob } from '../../api/index.js';
 import { ApiError, failureOf } from '../api-error.js';
 import { letterMatcher } from './letter-filter.js';

@@ -1,4 +1,5 @@
-import { type Clock, sleep } from 'rocketmq-core/client';
+import type { Clock } from 'rocketmq-core/client';
+import { sleep } from 'rocketmq-core/internal/runtime';
 import type { ReadCache } from './read-cache.js';
 
 /** After this time, a survey continues in the background, and pages show the results that are known so far. */

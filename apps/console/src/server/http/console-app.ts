@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type Context, Hono } from 'hono';
 import { secureHeaders } from 'hono/secure-headers';
-import { LOST_LINES_METRIC } from 'rocketmq-core/service';
+import { LOST_LINES_METRIC } from 'rocketmq-core/internal/service';
 import { type ErrorBody, errorStatus } from '../../api/index.js';
 import type { Access } from '../access/access.js';
 import { failureOf } from '../api-error.js';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { DownloadQueue } from './download-queue.js';
 
 it('DownloadQueue keeps a place for a stalled reader until it is overdue and another download waits', async () => {

@@ -1,5 +1,5 @@
 import type { DeadLetter } from 'rocketmq-core/client';
-import { DLQ_PREFIX } from 'rocketmq-core/protocol';
+import { DLQ_PREFIX } from 'rocketmq-core/internal/protocol';
 import type { DeadLetterRow, ParsedInput } from '../../api/index.js';
 import { problemsOf, truncation } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';

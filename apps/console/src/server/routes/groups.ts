@@ -1,13 +1,6 @@
-import {
-  type GroupLag,
-  type GroupMembers,
-  type GroupProgress,
-  isRetryTopic,
-  type MemberSubscription,
-  type MessageQueue,
-  backlogOf,
-} from 'rocketmq-core/client';
-import { dlqTopic, retryTopic, topicOfPopRetry } from 'rocketmq-core/protocol';
+import type { GroupLag, GroupMembers, GroupProgress, MemberSubscription, MessageQueue } from 'rocketmq-core/client';
+import { dlqTopic, isRetryTopic, retryTopic, topicOfPopRetry } from 'rocketmq-core/internal/protocol';
+import { backlogOf } from 'rocketmq-core/internal/client';
 import type { GroupDetail, GroupList, GroupQueue, ParsedInput, Problem } from '../../api/index.js';
 import { ApiError, complete, problemsOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';

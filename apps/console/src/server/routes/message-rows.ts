@@ -1,5 +1,5 @@
 import type { MessagePage as FoundPage, ReceivedMessage } from 'rocketmq-core/client';
-import { PropertyName, SCHEDULE_TOPIC, TIMER_TOPIC } from 'rocketmq-core/protocol';
+import { PropertyName, SCHEDULE_TOPIC, TIMER_TOPIC } from 'rocketmq-core/internal/protocol';
 import type { MessagePage, MessageRow } from '../../api/index.js';
 import { problemsOf } from '../api-error.js';
 

@@ -1,4 +1,4 @@
-import { RequestCode } from 'rocketmq-core/protocol';
+import { RequestCode } from 'rocketmq-core/internal/protocol';
 import type { OutboxRow } from '../../api/index.js';
 import { isGranted } from '../access/viewer-rights.js';
 import { ApiError } from '../api-error.js';

@@ -1,4 +1,4 @@
-import { dlqTopic, type PermissionQuestion, RequestCode } from 'rocketmq-core/protocol';
+import { dlqTopic, RequestCode, type PermissionQuestion } from 'rocketmq-core/internal/protocol';
 import type { Action, ParsedInput } from '../../api/index.js';
 import { askRights } from '../access/viewer-rights.js';
 import type { Handlers } from './handlers.js';

@@ -1,5 +1,5 @@
-import { type BrokerFailure, type GroupProgress, isRetryTopic, PropertyName, type ReceivedMessage } from 'rocketmq-core/client';
-import { RETRY_PREFIX, RETRY_REASON, topicOfPopRetry } from 'rocketmq-core/protocol';
+import type { BrokerFailure, GroupProgress, ReceivedMessage } from 'rocketmq-core/client';
+import { isRetryTopic, PropertyName, RETRY_PREFIX, RETRY_REASON, topicOfPopRetry } from 'rocketmq-core/internal/protocol';
 import type { MessageFailure, Problem, RetryRow } from '../../api/index.js';
 import { problemOf, problemsOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';

@@ -1,5 +1,14 @@
-import { deadLetterOf, type GroupMember, type MessageConsumption, type ReceivedMessage } from 'rocketmq-core/client';
-import { dlqTopic, isDlqTopic, popRetryTopics, PropertyName, RETRY_REASON, retryTopic, topicOfPopRetry } from 'rocketmq-core/protocol';
+import type { GroupMember, MessageConsumption, ReceivedMessage } from 'rocketmq-core/client';
+import { deadLetterOf } from 'rocketmq-core/internal/client';
+import {
+  dlqTopic,
+  isDlqTopic,
+  popRetryTopics,
+  PropertyName,
+  RETRY_REASON,
+  retryTopic,
+  topicOfPopRetry,
+} from 'rocketmq-core/internal/protocol';
 import type { StoryGroup } from '../../api/index.js';
 import { problemsOfMember } from './reported-problems.js';
 import { delayTopics, inBatches, oldestFirst, once, type StoryLookups } from './story-lookups.js';

@@ -1,5 +1,5 @@
 import type { AdminClient, ClientInstance, ClusterResult, ReceivedMessage, WithNotices } from 'rocketmq-core/client';
-import { SCHEDULE_TOPIC, TIMER_TOPIC } from 'rocketmq-core/protocol';
+import { SCHEDULE_TOPIC, TIMER_TOPIC } from 'rocketmq-core/internal/protocol';
 import type { Problem } from '../../api/index.js';
 import { noticedProblems, problemOf } from '../api-error.js';
 

@@ -1,5 +1,5 @@
 import type { ClientInstance, ReceivedMessage, TopicSummary } from 'rocketmq-core/client';
-import { PropertyName, TIMER_TOPIC } from 'rocketmq-core/protocol';
+import { PropertyName, TIMER_TOPIC } from 'rocketmq-core/internal/protocol';
 import type { ParsedInput, Problem, Story, StoryMessage } from '../../api/index.js';
 import { truncation } from '../api-error.js';
 import { messageRow } from './message-rows.js';

@@ -1,4 +1,6 @@
-import { acrossBrokers, type BrokerNode, type ClusterResult, isOperationFailed, sleep, SystemClock, topicKind } from 'rocketmq-core/client';
+import { type BrokerNode, type ClusterResult, isOperationFailed } from 'rocketmq-core/client';
+import { acrossBrokers, topicKind } from 'rocketmq-core/internal/client';
+import { sleep, SystemClock } from 'rocketmq-core/internal/runtime';
 import type { TopicKind, TopicOnBroker, TopicRow } from '../../api/index.js';
 import { ApiError, complete, problemsOf } from '../api-error.js';
 import { rounded } from '../cluster/broker-monitor.js';

@@ -1,4 +1,5 @@
-import { type AclInfo, acrossBrokers, type AdminClient } from 'rocketmq-core/client';
+import type { AclInfo, AdminClient } from 'rocketmq-core/client';
+import { acrossBrokers } from 'rocketmq-core/internal/client';
 import type { Policy, UserRow } from '../../api/index.js';
 import { problemsOf } from '../api-error.js';
 import type { Handlers } from './handlers.js';

@@ -3,7 +3,7 @@
 import type { MessageQueue, ReceivedMessage } from 'rocketmq-core/client';
 import { contentOf } from '../../idempotency/fingerprint.js';
 import type { IdempotencyEntry } from '../../idempotency/idempotency-store.js';
-import { isPromise } from '../../is-promise.js';
+import { isPromise } from 'rocketmq-core/internal/base';
 import type { AuditedListener } from './audited-listeners.js';
 
 /** The key that a listener has stored if it has handled a message. */

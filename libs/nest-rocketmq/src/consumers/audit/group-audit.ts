@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
-import { InvalidInput, withoutPasswords } from 'rocketmq-core/client';
+import { InvalidInput } from 'rocketmq-core/client';
+import { withoutPasswords } from 'rocketmq-core/internal/base';
 import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
 import type { GroupRunner } from '../group-runner.js';
 import { AuditFindings } from './audit-findings.js';

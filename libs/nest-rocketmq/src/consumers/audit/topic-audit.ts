@@ -1,7 +1,7 @@
 // The offsets are read before the keys. A listener commits its key before its offset passes the message, so a passed message without a key has
 // either failed or had no effect. The brokers then tell which of these are still on their way, or are dead letters.
 import type { AdminClient, Clock, StorePeriod } from 'rocketmq-core/client';
-import { DecodeError } from '../../errors.js';
+import { DecodeError } from '../../common/errors.js';
 import type { ConsumeFrom } from '../../listener/listener-options.js';
 import { causeText } from '../../supervision/driver-errors.js';
 import type { AuditLimit, AuditReport, MissingMessage } from './audit-report.js';

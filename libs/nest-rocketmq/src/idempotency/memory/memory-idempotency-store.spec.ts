@@ -1,4 +1,4 @@
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { MemoryIdempotencyStore } from './memory-idempotency-store.js';
 
 const entry = (key: string) => ({ group: 'g', key, ttlMs: 1000, leaseMs: 1 });

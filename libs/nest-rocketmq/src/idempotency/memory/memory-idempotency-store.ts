@@ -1,7 +1,8 @@
-import { SystemClock, type Clock } from 'rocketmq-core/client';
+import type { Clock } from 'rocketmq-core/client';
+import { SystemClock } from 'rocketmq-core/internal/runtime';
 import { claimEach, type BatchWork } from '../batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../idempotency-store.js';
-import { numberOption } from '../../number-option.js';
+import { numberOption } from 'rocketmq-core/internal/client';
 
 export interface MemoryIdempotencyOptions {
   /** How many keys the store remembers; it forgets the oldest first. Default 100 000. */
@@ -28,8 +29,7 @@ export class MemoryIdempotencyStore implements IdempotencyStore {
   private readonly clock: Clock;
 
   constructor({ entriesMax, clock = new SystemClock() }: MemoryIdempotencyOptions = {}) {
-    const rule = { fallback: ENTRIES_MAX, belowMin: 'no handled message is remembered' };
-    this.entriesMax = numberOption('MemoryIdempotencyStore', 'entriesMax', entriesMax, rule);
+    this.entriesMax = numberOption('entriesMax', entriesMax, ENTRIES_MAX);
     this.clock = clock;
   }
 

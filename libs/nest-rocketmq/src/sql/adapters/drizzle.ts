@@ -1,4 +1,5 @@
-import { isSameObject } from '../../proxies.js';
+import { InvalidInput } from 'rocketmq-core/client';
+import { isSameObject } from '../../common/proxies.js';
 import { splitStatement, type DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, Guard, GuardedConnection, GuardedTransaction, Participant } from '../base/interception.js';
 import { interceptMySqlPool, promiseConnection } from './mysql2.js';
@@ -150,6 +151,7 @@ export function drizzleAdapter<Tx, Sql>(
   // Versions before 0.33 send invalid SQL for an isolation level in MySQL. They have no `$client` either.
   const setsLevel = !kind.startsWith('MySql') || driver === undefined || primary.$client !== undefined;
   const defect = driver === undefined ? defectOf(kind, pool) : undefined;
+  if (defect !== undefined) throw new InvalidInput('db', defect);
   return {
     dialect,
     pool,
@@ -164,7 +166,5 @@ export function drizzleAdapter<Tx, Sql>(
     query,
     watchedPool: driver === undefined || kind.startsWith('Pglite') ? undefined : () => watchedPool(pool),
     guard: driver && guardOf(driver, pool, db, query),
-    warning: defect,
-    isUnsafe: defect !== undefined,
   };
 }

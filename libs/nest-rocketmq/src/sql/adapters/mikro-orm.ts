@@ -1,6 +1,6 @@
 // The adapter works below the entity manager. It never forks, which would drop the changes of entities that were loaded earlier, and never flushes.
 import { InvalidInput } from 'rocketmq-core/client';
-import { JoinRefusedError } from '../../errors.js';
+import { JoinRefusedError } from '../../common/errors.js';
 import { isolationLevelIn } from '../../unit-of-work/isolation-level.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import { ADAPTED_POOL } from '../../unit-of-work/unjoined-clients.js';

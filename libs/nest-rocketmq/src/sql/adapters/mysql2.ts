@@ -2,7 +2,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
-import { isSameObject } from '../../proxies.js';
+import { isSameObject } from '../../common/proxies.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
 import { SESSION_RESET } from '../base/statement-classifier.js';

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { InvalidInput } from 'rocketmq-core/client';
-import { isSameObject, unproxied } from '../../proxies.js';
+import { isSameObject, unproxied } from '../../common/proxies.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
 import { pipelineOf } from './pg-pipeline.js';

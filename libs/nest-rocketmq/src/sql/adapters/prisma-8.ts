@@ -1,9 +1,9 @@
 // Prisma 8 opens every transaction itself, so that the application gets Prisma's own transaction object. The statements of the module go directly to
 // the client of `pg` below that object, because Prisma needs the types of a statement's columns in advance.
 import { InvalidInput } from 'rocketmq-core/client';
-import { DatabaseScope } from '../../async-storages.js';
-import { TransactionEndedError } from '../../errors.js';
-import { unproxied } from '../../proxies.js';
+import { DatabaseScope } from '../../common/async-storages.js';
+import { TransactionEndedError } from '../../common/errors.js';
+import { unproxied } from '../../common/proxies.js';
 import { isolationLevelIn } from '../../unit-of-work/isolation-level.js';
 import { watchOf } from '../../unit-of-work/transaction-watch.js';
 import { ADAPTED_POOL, isPrisma8 } from '../../unit-of-work/unjoined-clients.js';

@@ -1,7 +1,7 @@
 // Every operation of Prisma passes through `_executeRequest`, after its extensions and middleware, with the transaction as a parameter. Extended
 // clients and transaction clients inherit that method from the original client. A client without these members is not guarded, and startup says so.
 import { InvalidInput } from 'rocketmq-core/client';
-import { TransactionEndedError } from '../../errors.js';
+import { TransactionEndedError } from '../../common/errors.js';
 import { type DatabaseAdapter, type DatabaseDialect } from '../base/database-adapter.js';
 import { type FindTransaction, type GuardedTransaction, type Participant, type Protected } from '../base/interception.js';
 import { NESTED_ROLLBACK } from '../joining/transaction-control.js';
@@ -13,7 +13,7 @@ import { noteStatements } from './statement-watch.js';
 import { isolationLevelIn, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import { isPrisma8 } from '../../unit-of-work/unjoined-clients.js';
-import { numberOption } from '../../number-option.js';
+import { numberOption } from 'rocketmq-core/internal/client';
 
 /** `itx` is an interactive transaction, and `batch` the array form of `$transaction`. */
 interface Handle {
@@ -213,7 +213,7 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
   const { _originalClient: root = client as unknown as Client, _clientVersion: version } = client as unknown as Client;
   const major = parseInt(String(version), 10);
   // Prisma 7 has 10 connections by default. Earlier versions have 2 for each core and one more, so only 3 are certain.
-  const size = numberOption('prismaAdapter', 'poolSize', poolSize, { fallback: major >= 7 ? 10 : undefined });
+  const size = numberOption('poolSize', poolSize, major >= 7 ? 10 : undefined);
   const intercept = (find: FindTransaction, watch: TransactionWatch) => {
     const open: OpenTransactions = new Map();
     Reflect.defineProperty(root, OPEN, { value: open, configurable: true });

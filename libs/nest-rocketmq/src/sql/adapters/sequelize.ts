@@ -1,5 +1,5 @@
 import { InvalidInput } from 'rocketmq-core/client';
-import { TransactionEndedError } from '../../errors.js';
+import { TransactionEndedError } from '../../common/errors.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';

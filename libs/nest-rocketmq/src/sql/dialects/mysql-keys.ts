@@ -17,8 +17,7 @@ import {
 } from './mysql-sql.js';
 
 /**
- * The column `owner` identifies the delivery that wrote a key. It holds a UUID, or a fingerprint, a dot and 15 random characters. Releases before
- * 0.5.0 only compare it with their own UUID.
+ * The column `owner` identifies the delivery that wrote a key. It holds a UUID, or a fingerprint, a dot and 15 random characters.
  */
 const newOwner = (fingerprint: string | undefined) =>
   fingerprint === undefined ? randomUUID() : `${fingerprint}.${randomUUID().slice(-15)}`;

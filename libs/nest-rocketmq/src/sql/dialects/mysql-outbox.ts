@@ -1,6 +1,6 @@
-// Released versions use the same tables and locks, and may run beside this one.
+// The tables and the names of the locks are a format: during a deployment, two versions of this package use them together.
 import { randomBytes } from 'node:crypto';
-import { StoreConfigurationError } from '../../errors.js';
+import { StoreConfigurationError } from '../../common/errors.js';
 import { rowsOf, type Query } from '../base/database-adapter.js';
 import {
   sentTableOf,

@@ -1,4 +1,4 @@
-// Released versions use the same table, and may run beside this one.
+// The table is a format: during a deployment, two versions of this package use it together.
 import { createHash } from 'node:crypto';
 import { rowsOf, type Query } from '../base/database-adapter.js';
 import type { KeyClaim, KeyEntry, KeySql, SearchPath } from '../base/dialect.js';
@@ -20,7 +20,7 @@ function storedKey(key: string): string {
 const CLAIM_TIME = 'extract(epoch FROM expires_at)::text';
 
 /**
- * A table from before 0.5.0 has no column for the fingerprint, so a second row holds it, under this prefix followed by the fingerprint. In every
+ * In a table without the column `fingerprint`, a second row holds the fingerprint, under this prefix followed by the fingerprint. In every
  * collation, such a key sorts between `<key>#0` and `<key>#1`, so the primary key finds it.
  */
 function fingerprintPrefix(key: string): string {
@@ -165,7 +165,7 @@ function rowsByEntry(wanted: readonly KeyRows[], inserted: readonly InsertedRow[
   return found;
 }
 
-/** A table from before 0.5.0 has no column for a token, so the leases of a key form a group whose keys are their tokens. */
+/** The table need not have a column for a token, so the leases of a key form a group whose keys are their tokens. */
 const leaseGroupOf = ({ group, key }: KeyEntry) => `lease:${hashOf(JSON.stringify([group, key]))}`;
 
 function leasesIn(table: string, confirm: Confirm, copies?: CopyCheck): Pick<KeySql, 'lease' | 'endLease'> {

@@ -1,4 +1,4 @@
-import { SeededRandom } from 'rocketmq-core/testing';
+import { SeededRandom } from 'rocketmq-core/internal/testing';
 import {
   isPlainRead,
   locksRows,

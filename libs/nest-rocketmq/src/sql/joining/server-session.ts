@@ -1,5 +1,5 @@
 import { InvalidInput } from 'rocketmq-core/client';
-import { joinRefusal, OR_WITHOUT_TRANSACTION } from '../../errors.js';
+import { joinRefusal, OR_WITHOUT_TRANSACTION } from '../../common/errors.js';
 import { rowsOf, type DatabaseDialect, type Query } from '../base/database-adapter.js';
 import { causeText, isConflict } from '../../supervision/driver-errors.js';
 import { OWN_STATEMENT, type GuardedConnection, type SavepointDriver } from '../base/interception.js';

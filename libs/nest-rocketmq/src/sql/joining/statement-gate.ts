@@ -10,7 +10,7 @@ import { isPlainRead, parseStatement, type Statement } from '../base/statement-c
 import type { Frame } from './transaction-scope.js';
 import { Turns } from './statement-queue.js';
 import { isolationLevelIn, isStrict } from '../../unit-of-work/isolation-level.js';
-import { OR_WITHOUT_TRANSACTION, TransactionEndedError } from '../../errors.js';
+import { OR_WITHOUT_TRANSACTION, TransactionEndedError } from '../../common/errors.js';
 
 interface GateParts extends ExecutorParts {
   readonly waitMaxMs: number;
@@ -38,8 +38,8 @@ export class StatementGate {
   private isEndConfirmed = false;
 
   constructor(private readonly parts: GateParts) {
-    const { state, clock, waitMaxMs, hasSavepoints, inners } = parts;
-    const onStall = () => void (hasSavepoints && state.refuse(stalled(waitMaxMs)));
+    const { state, clock, waitMaxMs, isApplication, inners } = parts;
+    const onStall = () => void (isApplication && state.refuse(stalled(waitMaxMs)));
     this.executor = new StatementExecutor(parts);
     this.turns = new Turns({ clock, waitMaxMs, onStall, depth: () => inners.holders.length });
     // V8 allocates a function literal that is assigned to a property in the old generation, where it would keep the whole transaction alive.
@@ -86,10 +86,10 @@ export class StatementGate {
   }
 
   private accessOf(member: Member, text: string, values?: unknown): Access {
-    const { scope, server, hasSavepoints } = this.parts;
+    const { scope, server, isApplication } = this.parts;
     const [frame, statement] = [scope.getStore(), parseStatement(server.dialect, text)];
     const { kind, head } = statement;
-    const own = member.inner ?? ownerAt(frame?.inner, member.isRoot || !hasSavepoints);
+    const own = member.inner ?? ownerAt(frame?.inner, member.isRoot || !isApplication);
     return { kind, head, text, values: Array.isArray(values) ? values : [], isPlainRead: isPlainRead(statement, text), member, frame, own };
   }
 

@@ -1,6 +1,6 @@
 import { isConflict } from '../../supervision/driver-errors.js';
 import type { DatabaseDialect } from '../base/database-adapter.js';
-import { DatabaseScope } from '../../async-storages.js';
+import { DatabaseScope } from '../../common/async-storages.js';
 import type { Adoption } from '../../unit-of-work/unit-of-work.js';
 import type { InnerTransaction } from './inner-transaction.js';
 

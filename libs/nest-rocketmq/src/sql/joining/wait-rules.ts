@@ -4,10 +4,10 @@ import type { Access } from './submitted-statement.js';
 import { isInside, type InnerTransaction } from './inner-transaction.js';
 import { callsFunction, locksRows, tablesOf } from '../base/statement-classifier.js';
 
-export const runsInside = (holder: InnerTransaction, { own, frame }: Access) => own === holder || isInside(frame?.inner, holder);
+const runsInside = (holder: InnerTransaction, { own, frame }: Access) => own === holder || isInside(frame?.inner, holder);
 
 /** False when the holder's own code may have submitted the statement, and be waiting for it. */
-export function isParallel(holder: InnerTransaction, { own, frame }: Access): boolean {
+function isParallel(holder: InnerTransaction, { own, frame }: Access): boolean {
   if (holder.kind !== 'manual' || !isInside(frame?.inner, holder.parent)) return true;
   return own !== undefined && own.startedAt === undefined && !isInside(holder, own) && own.begunAt < (holder.startedAt ?? 0);
 }

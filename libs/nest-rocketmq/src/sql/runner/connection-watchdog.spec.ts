@@ -1,6 +1,6 @@
 // The decisions that depend on time or on several servers. `test/services/failover` has the drivers and the real servers.
 import type { Socket } from 'node:net';
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import { watchedPool } from '../adapters/watched-pools.js';
 import type { SessionSql } from '../base/driver-pool.js';
 import { ConnectionWatchdog } from './connection-watchdog.js';

@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
-import { HighChurnSet } from 'rocketmq-core/base';
+import { HighChurnSet } from 'rocketmq-core/internal/base';
 import type { Clock, Timer } from 'rocketmq-core/client';
 import { isOutage, isReadOnly } from '../../supervision/driver-errors.js';
 import { untraced } from '../../telemetry/untraced.js';
-import { within } from '../../within.js';
+import { within } from 'rocketmq-core/internal/runtime';
 import {
   connectionsOf,
   type Ask,
@@ -218,7 +218,7 @@ export class ConnectionWatchdog {
     const probe = pool.createProbe();
     const cancelled = new Promise<never>((_, reject) => (this.cancelProbe = () => reject(new Error('the application is shutting down'))));
     try {
-      await within(this.clock, PROBE_TIMEOUT_MS, Promise.race([this.question(probe, suspects), cancelled]));
+      await within(Promise.race([this.question(probe, suspects), cancelled]), { clock: this.clock, timeoutMs: PROBE_TIMEOUT_MS });
     } finally {
       this.cancelProbe = undefined;
       probe.close();

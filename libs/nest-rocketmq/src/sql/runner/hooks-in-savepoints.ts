@@ -4,7 +4,7 @@ import { ownerAt } from '../joining/inner-transaction.js';
 import type { Savepoints } from '../joining/savepoints.js';
 import type { Frame, TransactionScope } from '../joining/transaction-scope.js';
 import type { TransactionState } from '../../unit-of-work/transaction-state.js';
-import { bindToCaller } from '../../async-storages.js';
+import { bindToCaller } from '../../common/async-storages.js';
 import { outsideUnjoined } from '../../connection/send-scope.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 

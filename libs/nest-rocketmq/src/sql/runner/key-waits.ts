@@ -1,4 +1,4 @@
-import { HighChurnSet } from 'rocketmq-core/base';
+import { HighChurnSet } from 'rocketmq-core/internal/base';
 import type { Clock, Timer } from 'rocketmq-core/client';
 import { DatabaseUnavailableError } from '../../supervision/driver-errors.js';
 import { SLOW_WAIT_MS } from '../../unit-of-work/connection-waits.js';

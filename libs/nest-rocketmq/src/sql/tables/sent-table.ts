@@ -4,7 +4,7 @@ import { sqlAt, type TablePlace } from './table-location.js';
 import { Table } from './table.js';
 import type { TransactionRunner } from '../runner/transaction-runner.js';
 
-/** Keeps sent messages in case a broker loses them. In the outbox itself they would slow the relay down, and earlier releases would send them again. */
+/** Keeps sent messages in case a broker loses them. In the outbox itself they would slow the relay down. */
 export class SentTable<Tx> extends Table<Tx, SentSql> {
   constructor(
     runner: TransactionRunner<Tx>,

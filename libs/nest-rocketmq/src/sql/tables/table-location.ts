@@ -1,4 +1,4 @@
-import { StoreConfigurationError } from '../../errors.js';
+import { StoreConfigurationError } from '../../common/errors.js';
 import { causeText } from '../../supervision/driver-errors.js';
 import { rowsOf, type DatabaseAdapter, type Query } from '../base/database-adapter.js';
 import { sentTableOf, type SearchPath, type TableSql } from '../base/dialect.js';
@@ -15,13 +15,12 @@ const inSchema = (schema: string, table: string) => `"${schema.replaceAll('"', '
 
 /**
  * Finds the schema of a table in PostgreSQL, so that later statements do not depend on the application's `search_path`.
- * If the adapter has a schema, new tables belong there. Release 0.4.0 ignored it, so a table that exists only
- * in the default schema stays in use: it has the rows, and processes of that release may still work on it.
+ * If the adapter has a schema, new tables belong there. A table that exists only in the default schema stays in use, because it has the rows.
  */
 export class TablePlace {
   /** Where the table is, or else where it is to be created. */
   name: string;
-  /** Stays as earlier releases spelled the name, because their advisory locks contain it. */
+  /** The name in the advisory locks. All processes must spell it alike, so it does not follow the schema that was found. */
   lockName: string;
   /** The table of an outbox's sent messages, if it has been found in the search path. */
   sentName: string | undefined;

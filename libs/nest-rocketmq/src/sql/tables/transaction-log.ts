@@ -1,5 +1,5 @@
 import type { TransactionState } from 'rocketmq-core/client';
-import { TransactionFailedError } from '../../errors.js';
+import { TransactionFailedError } from '../../common/errors.js';
 import { causeText, isInnoDbDeadlock } from '../../supervision/driver-errors.js';
 import type { Query } from '../base/database-adapter.js';
 import type { Claim, LogSql } from '../base/dialect.js';

@@ -1,7 +1,7 @@
 // Runs correct programs with and without `@Idempotent`, alone and concurrently, and compares each call with the plain call that ran alone.
 // With `transaction: false`, the decorator may cause no difference and no refusal.
 // Only the tickets depend on timing. The plain program can draw them in any order, but it never repeats or skips a number.
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { RocketMQListenerRegistry, type DeliveryReport } from '../../../src/index.js';
 import { signal } from '../../listening.js';
 import type { Library } from '../database/libraries.js';

@@ -1,5 +1,5 @@
 // Features of single libraries and servers that inner transactions must preserve, and that the generated programs do not use.
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import type { DatabaseDialect } from '../../../src/index.js';
 import { rowsOf } from '../../../src/sql/base/database-adapter.js';
 import { signal } from '../../listening.js';

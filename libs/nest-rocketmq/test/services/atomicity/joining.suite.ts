@@ -1,5 +1,5 @@
 // Single situations of joined code, each with the result that the manual promises.
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import type { DataSource, EntityManager, EntitySubscriberInterface, QueryRunner } from 'typeorm';
 import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { KeyTable } from '../../../src/sql/tables/key-table.js';

@@ -8,7 +8,7 @@ import {
   type ExecutionContext,
   type NestInterceptor,
 } from '@nestjs/common';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { catchError, EMPTY, from, NEVER, of, retry, takeUntil, tap, type Observable } from 'rxjs';
 import { currentDelivery, Idempotent, RocketMQListener, type RocketMQContext } from '../../../src/index.js';
 import { signal } from '../../listening.js';

@@ -5,7 +5,7 @@ import type * as PgCore from 'drizzle-orm/pg-core';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { randomUUID } from 'node:crypto';
 import type pg from 'pg';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { drizzleAdapter } from '../../../src/index.js';
 import { rowsOf, type Query } from '../../../src/sql/base/database-adapter.js';

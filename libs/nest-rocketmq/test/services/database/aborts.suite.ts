@@ -1,6 +1,6 @@
 // Idempotent calls whose signal fires.
 import { once } from 'node:events';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import type { RocketMQContext } from '../../../src/index.js';
 import { signal } from '../../listening.js';
 import type { World } from './world.js';

@@ -1,6 +1,6 @@
 // What every adapter must do in every dialect.
 import { InvalidInput } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { rawCodec, StoreConfigurationError } from '../../../src/index.js';
 import { KeyTable } from '../../../src/sql/tables/key-table.js';
 import { TransactionLog } from '../../../src/sql/tables/transaction-log.js';

@@ -1,5 +1,5 @@
 // Races and faults, which depend on the locks of a database rather than on the library.
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { DatabaseUnavailableError, Reject, RocketMQDeadLetters, type DatabaseAdapter } from '../../../src/index.js';
 import { KeyTable } from '../../../src/sql/tables/key-table.js';
 import { TransactionLog } from '../../../src/sql/tables/transaction-log.js';

@@ -1,8 +1,8 @@
 import { inspect } from 'node:util';
 import { RpcException } from '@nestjs/microservices';
 import { replyErrorOf } from '../../../src/delivery/reply-error.js';
-import { errorText } from '../../../src/errors.js';
-import { shownError } from '../../../src/query-errors.js';
+import { errorText } from '../../../src/common/errors.js';
+import { shownError } from '../../../src/common/query-errors.js';
 import { causeText } from '../../../src/supervision/driver-errors.js';
 import type { World } from './world.js';
 

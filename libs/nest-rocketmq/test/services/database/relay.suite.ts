@@ -1,6 +1,6 @@
 // The statements on which the relay's reading position and its reservations rely. The search in test/relay covers the policy.
 import { randomUUID } from 'node:crypto';
-import { FakeClock } from 'rocketmq-core/testing';
+import { FakeClock } from 'rocketmq-core/internal/testing';
 import type { RelayRows } from '../../../src/outbox/relay-store.js';
 import { SettledPosition } from '../../../src/outbox/settled-position.js';
 import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';

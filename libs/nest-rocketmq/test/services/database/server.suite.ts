@@ -1,4 +1,4 @@
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { DatabaseUnavailableError, StoreConfigurationError, type DatabaseDialect } from '../../../src/index.js';
 import { rowsOf } from '../../../src/sql/base/database-adapter.js';

@@ -1,6 +1,6 @@
 import { Module, type INestApplicationContext, type DynamicModule, type Provider } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { RocketMQHealthIndicator, RocketMQHealthModule } from '../../../src/health/index.js';
 import {
   RocketMQDatabase,

@@ -1,6 +1,6 @@
 // Services with default pool settings lose their database at each point of a transaction, and must recover without a restart.
 import { writeFile } from 'node:fs/promises';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import {
   databaseSchema,

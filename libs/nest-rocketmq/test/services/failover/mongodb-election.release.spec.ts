@@ -1,5 +1,5 @@
 import mongoose from 'mongoose';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { mongooseAdapter } from '../../../src/index.js';
 import { signal } from '../../listening.js';
 import { MongoWorld } from '../mongodb/mongo-world.js';

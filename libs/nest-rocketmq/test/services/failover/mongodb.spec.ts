@@ -2,7 +2,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import mongoose from 'mongoose';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { ifLong, itInLongSet } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { mongooseAdapter, RocketMQListenerRegistry, type RocketMQContext, type SendInterceptor } from '../../../src/index.js';
 import { signal } from '../../listening.js';

@@ -3,7 +3,7 @@ import { Logger } from '@nestjs/common';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
 import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';

@@ -1,6 +1,6 @@
 // Two processes move money through a transactional send, an idempotent listener, the outbox and an ordered idempotent listener, under faults.
 import { setTimeout } from 'node:timers/promises';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { databaseSchema, type DatabaseDialect } from '../../../src/index.js';
 import { driver, type Library } from '../database/libraries.js';
 import { execute, numbers, select } from '../database/service.js';

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { MongoDb } from '../../../../rocketmq-core/test/kit/mongodb.js';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';

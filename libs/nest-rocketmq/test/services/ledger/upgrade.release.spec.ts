@@ -7,7 +7,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClientInstance } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { releases } from '../../../../../tools/capture-release/releases.mjs';
 import { MongoDb } from '../../../../rocketmq-core/test/kit/mongodb.js';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';

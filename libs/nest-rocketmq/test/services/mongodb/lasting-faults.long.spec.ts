@@ -3,7 +3,7 @@ import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
 import { Test, type TestingModule } from '@nestjs/testing';
 import { MongoClient } from 'mongodb';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { MongoDb } from '../../../../rocketmq-core/test/kit/mongodb.js';
 import { mongodbAdapter, RocketMQDatabase, RocketMQDatabaseModule, RocketMQModule, RocketMQTemplate } from '../../../src/index.js';
 import { RocketMQTesting } from '../../../testing/index.js';

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import type { Connection, Mongoose } from 'mongoose';
-import { errorText } from '../../../src/errors.js';
+import { errorText } from '../../../src/common/errors.js';
 import { JoinRefusedError, mongooseAdapter } from '../../../src/index.js';
 import { signal } from '../../listening.js';
 import { installed } from '../database/installed.js';

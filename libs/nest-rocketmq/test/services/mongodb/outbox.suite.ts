@@ -2,7 +2,7 @@ import { on } from 'node:events';
 import { MongoServerError, type ClientSession, type CommandStartedEvent } from 'mongodb';
 import prometheus from 'prom-client';
 import { InvalidInput } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { RocketMQConnection, type SendInterceptor } from '../../../src/index.js';
 import { RocketMQMetricsModule } from '../../../src/metrics/index.js';
 import { Destinations } from '../../../src/outbox/destinations.js';

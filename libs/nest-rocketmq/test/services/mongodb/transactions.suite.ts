@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { getConnectionToken, InjectModel, MongooseModule } from '@nestjs/mongoose';
 import { Collection } from 'mongodb';
 import mongoose, { type Connection, type Model } from 'mongoose';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { itInLongSet } from '../../../../rocketmq-core/test/kit/sizes.js';
 import type { DatabaseBackend } from '../../../src/backend/database-backend.js';
 import {

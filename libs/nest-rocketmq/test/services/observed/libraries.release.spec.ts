@@ -13,7 +13,7 @@ import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { Logger } from '@nestjs/common';
 import { MongoClient } from 'mongodb';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { MongoDb } from '../../../../rocketmq-core/test/kit/mongodb.js';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';

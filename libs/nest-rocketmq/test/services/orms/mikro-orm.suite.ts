@@ -1,6 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { mikroOrmAdapter, rawCodec } from '../../../src/index.js';
 import { refusal } from '../atomicity/joining.suite.js';
 import { installed } from '../database/installed.js';

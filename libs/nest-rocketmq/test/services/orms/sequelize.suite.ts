@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { lastValueFrom } from 'rxjs';
 import { rawCodec, RocketMQClient, RocketMQConnection, sequelizeAdapter, TransactionEndedError } from '../../../src/index.js';
 import { instrumented } from '../../instrumented.js';

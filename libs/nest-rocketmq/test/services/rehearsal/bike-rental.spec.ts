@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { DataSource } from 'typeorm';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';

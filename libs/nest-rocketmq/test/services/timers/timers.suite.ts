@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually } from 'rocketmq-core/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { DataSource, type Repository } from 'typeorm';
 import { RocketMQDatabase, type DatabaseDialect } from '../../../src/index.js';
 import { RocketMQTesting } from '../../../testing/index.js';

@@ -1,8 +1,8 @@
-import { bool, int, INT32_MAX, MIB, text, within } from '../../base/index.js';
+import { bool, int, INT32_MAX, MIB, text, clampedTo } from '../../base/index.js';
 
 // Release 0.1.0 ignored these keys, so a number outside its range is corrected, not refused.
-const ms = { unit: 'ms', correct: within(1, INT32_MAX) } as const;
-const bytes = { unit: 'bytes', correct: within(1) } as const;
+const ms = { unit: 'ms', correct: clampedTo(1, INT32_MAX) } as const;
+const bytes = { unit: 'bytes', correct: clampedTo(1) } as const;
 /** Apache's slaves read a frame into a buffer of 4 MiB, with a header of up to 36 bytes. */
 const TRANSFER_SIZE_MAX = 4 * MIB - 36;
 
@@ -23,7 +23,7 @@ const linkSettings = {
   haHousekeepingInterval: int(20_000, 'Time after which a replication connection that receives no data is closed.', ms),
   haTransferBatchSize: int(262_144, 'Maximum amount of commit log data in one replication frame.', {
     ...bytes,
-    correct: within(1, TRANSFER_SIZE_MAX),
+    correct: clampedTo(1, TRANSFER_SIZE_MAX),
   }),
   haFlowControlEnable: bool(false, 'Whether replication is throttled to maxHaTransferByteInSecond.'),
   maxHaTransferByteInSecond: int(100 * MIB, 'Maximum amount of data that a master sends to one slave per second.', bytes),
@@ -31,7 +31,7 @@ const linkSettings = {
   inSyncReplicas: int(
     2,
     'Number of brokers, including the master, that must have a message before a SYNC_MASTER acknowledges it. The default in Apache RocketMQ is 1.',
-    { correct: within(1) },
+    { correct: clampedTo(1) },
   ),
   slaveTimeout: int(
     3000,
@@ -58,7 +58,7 @@ const controllerModeSettings = {
   minInSyncReplicas: int(
     2,
     'Minimum number of replicas, including the master, that must be in sync for the broker to accept messages in controller mode. The default in Apache RocketMQ is 1.',
-    { correct: within(1) },
+    { correct: clampedTo(1) },
   ),
   haMaxTimeSlaveNotCatchup: int(
     2000,
@@ -76,7 +76,7 @@ const controllerModeSettings = {
   brokerElectionPriority: int(
     INT32_MAX,
     'Election priority. Among replicas whose logs are equally up to date, the one with the lowest value is elected.',
-    { correct: within(-INT32_MAX, INT32_MAX) },
+    { correct: clampedTo(-INT32_MAX, INT32_MAX) },
   ),
   brokerHeartbeatInterval: int(500, 'Interval between heartbeats to the controllers. The default in Apache RocketMQ is 1000.', ms),
   controllerHeartBeatTimeoutMills: int(

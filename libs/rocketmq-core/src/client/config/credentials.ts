@@ -1,4 +1,4 @@
-import { messageOf, OperationFailed } from '../../base/index.js';
+import { isPromise, messageOf, OperationFailed } from '../../base/index.js';
 import { InvalidInput } from '../errors.js';
 
 /** The keys of a user of the cluster. Requests are signed with them. As Java: SessionCredentials. */
@@ -36,7 +36,7 @@ function currentOf(source: () => Credentials): unknown {
 }
 
 function checkedCredentials(given: unknown): Credentials {
-  if (isThenable(given)) {
+  if (isPromise(given)) {
     // Its keys are not used, so neither is its error.
     given.then(undefined, () => undefined);
     throw new InvalidInput(
@@ -63,6 +63,3 @@ function keyOf(name: keyof Credentials, value: unknown): string {
   if (/[\u0000-\u001f\u007f]/.test(key)) throw new InvalidInput(field, `${field} contains a line break or another control character`);
   return key;
 }
-
-const isThenable = (value: unknown): value is PromiseLike<unknown> =>
-  typeof value === 'object' && value !== null && typeof (value as Partial<PromiseLike<unknown>>).then === 'function';

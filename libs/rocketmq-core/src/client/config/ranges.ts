@@ -20,6 +20,18 @@ export function ranged(field: string, value: number | undefined, fallback: numbe
   throw refusal(field, number, `a whole number from ${min} to ${max}`);
 }
 
+/**
+ * Reads a number or its text, for options that also accept fractions and Infinity. @returns `fallback` when `value` is not set
+ * @throws InvalidInput when it is not a number of at least `min`
+ */
+export function numberOption<Fallback>(field: string, value: number | undefined, fallback: Fallback, min = 1): number | Fallback {
+  const given = valueOr(value, undefined);
+  if (given === undefined) return fallback;
+  const number = typeof given === 'string' ? Number(given) : given;
+  if (typeof number === 'number' && number >= min) return number;
+  throw refusal(field, value, `a number of at least ${min}`);
+}
+
 /** The longest time that a timer of Node can wait. */
 const DURATION_MAX_MS = 0x7fffffff;
 

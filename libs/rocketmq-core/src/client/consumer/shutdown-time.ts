@@ -1,6 +1,5 @@
 import { messageOf } from '../../base/index.js';
-import { type Clock, countdown, type Logger } from '../../runtime/index.js';
-import { within } from '../instance/deadline.js';
+import { countdown, within, type Clock, type Logger } from '../../runtime/index.js';
 
 /** Time for the last calls to the brokers when the earlier steps have used up the deadline, ms. */
 const LEAVING_MIN_MS = 1000;

@@ -1,6 +1,5 @@
-import { type Clock, type Random, sleep } from '../../runtime/index.js';
+import { sleep, within, type Clock, type Random } from '../../runtime/index.js';
 import type { ProducerSettings } from '../config/producer-options.js';
-import { within } from '../instance/deadline.js';
 import { asOperationFailed } from './attempt.js';
 import { BrokerWaits } from './broker-waits.js';
 import type { SendProgress } from './send-progress.js';

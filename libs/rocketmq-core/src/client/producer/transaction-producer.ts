@@ -7,11 +7,10 @@ import {
   SysFlag,
   withTransactionType,
 } from '../../protocol/index.js';
-import type { Logger } from '../../runtime/index.js';
+import { within, type Logger } from '../../runtime/index.js';
 import type { TransactionSettings } from '../config/transaction-options.js';
 import { InvalidInput, missingMaster } from '../errors.js';
 import type { BrokerCalls } from '../instance/calls.js';
-import { within } from '../instance/deadline.js';
 import type { RouteFinder } from '../instance/route-finder.js';
 import type { RouteTable } from '../instance/route-table.js';
 import type { OutgoingMessage, SendResult } from '../message-types.js';

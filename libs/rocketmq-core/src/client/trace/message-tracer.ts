@@ -1,9 +1,8 @@
 import { isPromise, messageOf } from '../../base/index.js';
 import { decodeBatchBody, propertyOf, ResponseCode, PropertyName, SysFlag, TRACE_TOPIC } from '../../protocol/index.js';
-import { type Clock, Cooldown, type Logger, Loop } from '../../runtime/index.js';
+import { Cooldown, Loop, within, type Clock, type Logger } from '../../runtime/index.js';
 import { verdictsOf } from '../consumer/push/delivery/verdicts.js';
 import { isSendFailed } from '../errors.js';
-import { within } from '../instance/deadline.js';
 import type { BatchListener, BatchResult, ConsumeContext, ReceivedMessage } from '../message-types.js';
 import { checkMessage, type Payload, singlePayload } from '../producer/outgoing.js';
 import type { Sender, SentTrace } from '../producer/sender.js';

@@ -4,15 +4,6 @@ export interface HostAddress {
   readonly port: number;
 }
 
-/** A message to send. */
-export interface Message {
-  readonly topic: string;
-  readonly body: Buffer;
-  /** An int32 for the application. */
-  readonly flag?: number;
-  readonly properties: ReadonlyMap<string, string>;
-}
-
 /** A stored message with its position. As Java: MessageExt. */
 export interface MessageExt {
   readonly topic: string;

@@ -79,9 +79,6 @@ export const PropertyName = {
   TRANSIENT_GROUP_SYS_FLAG: '__RMQ.TRANSIENT.GROUP_SYS_FLAG',
 } as const;
 
-/** Properties with this prefix are never stored. */
-export const TRANSIENT_PREFIX = '__RMQ.TRANSIENT.';
-
 const reserved: ReadonlySet<string> = new Set(
   [
     ...(['KEYS', 'TAGS', 'WAIT', 'DELAY', 'BUYER_ID', 'INSTANCE_ID', 'LITE_TOPIC', 'PRIORITY', 'EXTEND_UNIQ_INFO'] as const),

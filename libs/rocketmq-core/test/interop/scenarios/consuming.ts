@@ -1,5 +1,5 @@
-import { type BatchResult, dlqTopic, isOperationFailed, type ReceivedMessage, retryTopic } from '../../../src/client/index.js';
-import { DeleteExpiredCommitlog } from '../../../src/protocol/index.js';
+import { type BatchResult, isOperationFailed, type ReceivedMessage } from '../../../src/client/index.js';
+import { DeleteExpiredCommitlog, dlqTopic, retryTopic } from '../../../src/protocol/index.js';
 import { eventually } from '../../../testing/eventually.js';
 import { everyPair, onlyOurs, type Pair, type Scenario, type ScenarioWorld } from './frame.js';
 import { HeldCalls } from './held-calls.js';

@@ -1,4 +1,5 @@
-import { isCallRefused, ResponseCode } from '../../../src/client/index.js';
+import { isCallRefused } from '../../../src/client/index.js';
+import { ResponseCode } from '../../../src/protocol/index.js';
 import { eachAlone, everyPair, type Scenario, type ScenarioWorld } from './frame.js';
 import type { Consuming, Party } from './party.js';
 import { keysOf, keysOfSend, untilKeys } from './watched-list.js';

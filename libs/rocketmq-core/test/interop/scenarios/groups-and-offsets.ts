@@ -1,4 +1,5 @@
-import { movePileUp, ResponseCode, retryTopic } from '../../../src/client/index.js';
+import { movePileUp } from '../../../src/client/index.js';
+import { ResponseCode, retryTopic } from '../../../src/protocol/index.js';
 import { eventually } from '../../../testing/eventually.js';
 import { acrossLanguages, eachAlone, everyPair, onlyOurs, type Scenario, type ScenarioWorld } from './frame.js';
 import { lagOf } from './lag.js';

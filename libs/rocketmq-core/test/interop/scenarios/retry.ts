@@ -1,4 +1,5 @@
-import { dlqTopic, retryTopic, type ReceivedMessage } from '../../../src/client/index.js';
+import type { ReceivedMessage } from '../../../src/client/index.js';
+import { dlqTopic, retryTopic } from '../../../src/protocol/index.js';
 import { everyPair, onlyOurs, type Pair, type Scenario, type ScenarioWorld } from './frame.js';
 import type { Consuming, Seen } from './party.js';
 import { ourConsumerSettings } from './short-settings.js';

@@ -33,7 +33,7 @@ export class MetadataAdmin {
     private readonly keyMoves?: FindKeyMoves,
   ) {}
 
-  /** `MetadataExport.encode` of `rocketmq-core/protocol` makes a file of the result, which may have passwords. */
+  /** The result may contain passwords. */
   async export(options: ExportOptions & MetadataScope = {}): Promise<MetadataExport> {
     const brokers: BrokerMetadata[] = [];
     const scope = await this.scope(options);

@@ -1,7 +1,6 @@
-import type { Clock } from '../../../runtime/index.js';
+import { within, type Clock } from '../../../runtime/index.js';
 import type { LitePullSettings } from '../../config/lite-pull-options.js';
 import { InvalidInput } from '../../errors.js';
-import { within } from '../../instance/deadline.js';
 import { queueText } from '../../message-queues.js';
 import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import type { AssignedQueue } from './assigned-queue.js';

@@ -1,6 +1,5 @@
 import { type MessageQueue, PropertyName } from '../../../protocol/index.js';
-import { type Clock, sleep } from '../../../runtime/index.js';
-import { within } from '../../instance/deadline.js';
+import { sleep, within, type Clock } from '../../../runtime/index.js';
 import { propertyIn } from '../../received-message.js';
 import type { Lease, LeaseCalls } from './lease-calls.js';
 import { matches, type Subscription } from '../subscription-table.js';

@@ -1,6 +1,5 @@
 import { OperationFailed } from '../../../../base/index.js';
-import { eventClock, Loop } from '../../../../runtime/index.js';
-import { within } from '../../../instance/deadline.js';
+import { eventClock, Loop, within } from '../../../../runtime/index.js';
 import type { DeliveryParts } from './delivery.js';
 import { DeliveryRun } from './delivery-run.js';
 import type { DeliveryShare } from './delivery-shares.js';

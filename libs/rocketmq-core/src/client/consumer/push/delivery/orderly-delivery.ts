@@ -1,8 +1,7 @@
 import { HighChurnMap, OperationFailed } from '../../../../base/index.js';
 import type { MessageQueue } from '../../../../protocol/index.js';
-import { countdown, waitAtMost } from '../../../../runtime/index.js';
+import { countdown, waitAtMost, within } from '../../../../runtime/index.js';
 import type { UnblockResult } from '../../../application-problems.js';
-import { within } from '../../../instance/deadline.js';
 import { queueKey, queueText } from '../../../message-queues.js';
 import { hungCall } from '../../../problems/obstacles.js';
 import type { Attempts, ProblemTable } from '../../../problems/problem-table.js';

@@ -1,4 +1,4 @@
-import { isPromise } from './is-promise.js';
+import { isPromise } from 'rocketmq-core/internal/base';
 
 /** Does the work at once, and returns a function that returns its result or throws its error. A result that nobody asks for is ignored. */
 export function eager<T>(work: () => T): () => T {

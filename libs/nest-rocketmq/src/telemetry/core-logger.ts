@@ -1,6 +1,6 @@
 import type { Logger } from 'rocketmq-core/client';
-import type { LimitedLog } from './telemetry/limited-log.js';
-import { writeEntry } from './telemetry/log-entry.js';
+import type { LimitedLog } from './limited-log.js';
+import { writeEntry } from './log-entry.js';
 
 const levels = { debug: 'debug', info: 'log', warn: 'warn', error: 'error' } as const;
 

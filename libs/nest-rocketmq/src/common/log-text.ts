@@ -1,4 +1,4 @@
-import { escapeCharacters } from 'rocketmq-core/base';
+import { escapeCharacters } from 'rocketmq-core/internal/base';
 
 /** Characters that end a line or that a terminal obeys. Tabs remain, because errors quote indented SQL. */
 const CONTROLS = /(?!\t)[\p{Cc}\p{Zl}\p{Zp}]/gu;

@@ -1,5 +1,5 @@
 import { Logger } from '@nestjs/common';
-import { nearestName } from 'rocketmq-core/client';
+import { nearestName } from 'rocketmq-core/internal/base';
 
 /**
  * Warns of options that have no effect. The compiler does not report them in the result of a factory, or in values from a configuration file.
