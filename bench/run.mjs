@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { argsOf, choosePorts, contestants, requireBuilds, usual } from './kit/contestants.mjs';
-import { buildLastRelease } from './kit/last-release.mjs';
+import { buildLastRelease } from '../tools/capture-release/build-last-release.mjs';
 import { startLoad, startOurLoad } from './kit/load.mjs';
 import { announce, inRotation, methodFlags, methodOf, serverOptions, V8_FLAGS, warmUpAll } from './kit/method.mjs';
 import { cpuSeconds, cpuSecondsWithoutCompilers, residentMib, watchMemory } from './kit/processes.mjs';
@@ -44,7 +44,7 @@ for (const name of chosenWorkloads ?? [])
 const method = methodOf(flags, chosenWorkloads === undefined ? { rounds: 24, warmUpTurns: 8 } : { rounds: 6, warmUpTurns: 1 });
 const options = {
   ...serverOptions,
-  other: flags.other === 'last' ? buildLastRelease() : flags.other,
+  other: flags.other === 'last' ? await buildLastRelease() : flags.other,
   data: mkdtempSync(join(flags.data ?? tmpdir(), 'rocketmq-bench-')),
   seconds: number('seconds', 1, 1),
   settle: number('settle', 8, 1),

@@ -1,27 +1,23 @@
-// Makes the files of a release: the full package, a tarball of each package and of the root, the Helm chart, their checksums, and the notes from the changelog.
+// Makes the files of a release: the full package, a tarball of each package, the Helm chart, their checksums, and the notes from the changelog.
 // Usage: node scripts/release.mjs [--out artifacts/release] [--tag v1.2.3] [--no-chart]
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { manifest, projects } from './build/tree.mjs';
 import { fullTarballName, packFull } from './release/full-package.mjs';
 import { serverEngines, SERVERS } from './release/server-engines.mjs';
-import { ALWAYS_PACKED, copyPackage, packCopies, withStaging, writeManifest } from './release/staging.mjs';
+import { copyPackage, packCopies, withStaging, writeManifest } from './release/staging.mjs';
 
 /** npm's trusted publishing requires that a manifest names the repository whose workflow publishes it. Outside GitHub Actions, the repository is unknown. */
 function repositoryField({ GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name }) {
   return server && name ? { repository: { type: 'git', url: `git+${server}/${name}.git` } } : {};
 }
 
-/** The copies are arranged as in the repository, because the package of the root contains the others. */
 const packSeparately = (packages, out, fields) =>
   withStaging((staging) => {
     for (const project of packages) copyPackage(project, join(staging, project), { ...manifest(project), ...fields });
-    for (const name of [...ALWAYS_PACKED, 'NOTICE']) cpSync(name, join(staging, name));
-    writeManifest(staging, { ...manifest('.'), ...fields });
-    packCopies(staging, ['.'], out);
     for (const project of SERVERS) writeManifest(join(staging, project), { ...manifest(project), ...fields, engines: serverEngines });
     packCopies(staging, packages, out);
   });
@@ -46,7 +42,7 @@ function release({ out, tag, 'no-chart': withoutChart }) {
   const fields = repositoryField(process.env);
   packSeparately(packages, out, fields);
   packFull(out, fields);
-  const names = [...['.', ...packages].map((path) => manifest(path).name), ...(withoutChart ? [] : ['rocketmq'])];
+  const names = [...packages.map((path) => manifest(path).name), ...(withoutChart ? [] : ['rocketmq'])];
   const files = [fullTarballName(), ...names.map((name) => `${name}-${version}.tgz`)];
   const checksumOf = (file) =>
     createHash('sha256')

@@ -64,7 +64,7 @@ export function fullManifest() {
     exports: { ...main.exports, ...Object.fromEntries(entries.map(([path, target]) => [`./${path}`, target])) },
     typesVersions: { '*': { ...main.typesVersions['*'], ...Object.fromEntries(types) } },
     bin: Object.assign({}, ...parts.map(({ folder, bin = {} }) => under(folder, bin))),
-    files: [...main.files, '!dist/parts', '!dist/cjs/parts', ...files],
+    files: [...main.files, ...files],
     dependencies,
     peerDependencies: Object.fromEntries(peers),
     peerDependenciesMeta: Object.fromEntries(peers.filter(([name]) => isOptional(name)).map(([name]) => [name, { optional: true }])),

@@ -1,5 +1,5 @@
 // A cluster that has something to show for every command and route, and the calls against it.
-// The calls of earlier releases run against it too, so nothing may be taken out of it.
+// The calls of the last release run against it too, so it must keep what they need.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -127,7 +127,7 @@ export class ConsoleCluster {
     return { status, body: shapeOf(body) };
   }
 
-  /** An empty second broker. It starts with the first call that names it, so that the calls of earlier releases see one broker. @returns its name */
+  /** An empty second broker. It starts with the first call that names it, so that the calls before it see one broker. @returns its name */
   async #startSpare() {
     const place = { namesrvAddr: this.env.NAMESRV_ADDR, brokerName: 'broker-b', storePathRootDir: join(this.#values.folder, 'spare') };
     await this.#run(new this.core.broker.Broker({ config: { ...STORE_SIZES, ...LOGIN, ...FIRST_USER, listenPort: 0, ...place } }));

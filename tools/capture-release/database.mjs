@@ -221,9 +221,9 @@ function fillJoined({ nest, app }) {
   });
 }
 
-/** The tables with `defaults: '0.6'` and `keepSentMs`, and the messages that the release sends for their kept and waiting rows. */
+/** The tables with `keepSentMs`, and the messages that the release sends for their kept and waiting rows. */
 async function recoveryRecordOf({ core, testing, tables, run, rowsIn, dump }) {
-  const options = { defaults: '0.6', keepSentMs: CENTURY };
+  const options = { keepSentMs: CENTURY };
   const hasRows = (table, count) => core.testing.eventually(async () => (await rowsIn(table)).length === count);
   const fill = (table, plan) => async (scene) => {
     await startListeners(scene, plan);

@@ -1,22 +1,8 @@
 // Joins the declarations that the entry points of the packages lead to into one module, sorted by name, so that two releases can be compared as text.
-// Comments, private members and those marked `@internal` are left out; names that two modules declare get a number.
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
-import { join } from 'node:path';
+// Comments and private members are left out; names that two modules declare get a number.
+import { existsSync, realpathSync } from 'node:fs';
 import ts from 'typescript';
-import { compareEntries } from '../checks/compare-types.mjs';
-import { publicEntries } from '../checks/public-names.mjs';
-
-const COMPILER_OPTIONS = {
-  module: ts.ModuleKind.NodeNext,
-  moduleResolution: ts.ModuleResolutionKind.NodeNext,
-  target: ts.ScriptTarget.ES2023,
-  strict: true,
-  lib: ['lib.es2023.d.ts'],
-  types: ['node'],
-  skipLibCheck: true,
-};
-
-const isInternal = (member) => ts.getJSDocTags(member).some(({ tagName }) => tagName.text === 'internal');
+import { declarationsProgram, publicEntries } from '../checks/public-names.mjs';
 
 const isHidden = (member) =>
   ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Private && !ts.isConstructorDeclaration(member)
@@ -154,8 +140,7 @@ class Collector {
     const { factory } = context;
     const visit = (node) => {
       if (ts.isClassElement(node) && isHidden(node)) return undefined;
-      if ((ts.isClassElement(node) || ts.isTypeElement(node)) && isInternal(node)) return undefined;
-      // A program only hands this from a broker to a gateway. Its members belong to `rocketmq-core/gateway`, which is private.
+      // A program only hands this from a broker to a gateway. Its members are private.
       if (ts.isTypeReferenceNode(node) && node.typeName.text === 'GatewayHost')
         return factory.createKeywordTypeNode(ts.SyntaxKind.NeverKeyword);
       if (ts.isConstructorDeclaration(node)) return this.#rewriteConstructor(ts.visitEachChild(node, visit, context), node, factory);
@@ -206,9 +191,9 @@ export function declarationsOf(clone) {
   const entries = publicEntries(clone).map(({ name, types }) => [name, types]);
   const missing = entries.filter(([, file]) => !existsSync(file));
   if (missing.length > 0) throw new Error(`${clone} is not built: ${missing[0][1]} is missing`);
-  const program = ts.createProgram(
+  const program = declarationsProgram(
+    clone,
     entries.map(([, file]) => file),
-    { ...COMPILER_OPTIONS, typeRoots: [join(clone, 'node_modules/@types')] },
   );
   const checker = program.getTypeChecker();
   const collector = new Collector(checker, clone);
@@ -232,20 +217,4 @@ export function declarationsOf(clone) {
   }
   files.set('declarations.d.ts', collector.finish());
   return files;
-}
-
-/**
- * Compares the declarations in the folder `earlier` with `files` of `declarationsOf`, as if those were in `folder` already.
- * @returns the number of exports, and a sentence for each change that breaks programs
- */
-export function uncoveredBy(files, folder, earlier) {
-  const texts = new Map([...files].map(([name, text]) => [join(folder, name), text]));
-  const host = ts.createCompilerHost(COMPILER_OPTIONS);
-  host.directoryExists = (path) => path === folder || ts.sys.directoryExists(path);
-  host.fileExists = (path) => texts.has(path) || ts.sys.fileExists(path);
-  host.readFile = (path) => texts.get(path) ?? ts.sys.readFile(path);
-  const entries = readdirSync(earlier)
-    .filter((name) => name !== 'declarations.d.ts')
-    .map((name) => ({ name, was: join(earlier, name), is: join(folder, name) }));
-  return compareEntries(ts.createProgram([...entries.map(({ was }) => was), ...texts.keys()], COMPILER_OPTIONS, host), entries);
 }

@@ -1,7 +1,7 @@
 // Loads the modules of a built clone, and runs its server programs.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -9,20 +9,17 @@ import { pathToFileURL } from 'node:url';
 
 export const load = (clone, path) => import(pathToFileURL(join(clone, path)).href);
 
-/** Loads an entry point such as `nest-rocketmq/testing`. Its file moves between releases, so the clone's manifest says where it is. */
+/** Loads an entry point such as `nest-rocketmq/testing` as an ES module. Packages resolve their own names, so the clone's manifest decides. */
 export function loadEntry(clone, specifier) {
-  const [name, ...subpath] = specifier.split('/');
-  const folder = join(clone, 'libs', name);
-  const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  const entry = exports[['.', ...subpath].join('/')];
-  if (entry === undefined) throw new Error(`${clone} does not export ${specifier}`);
-  return load(folder, entry.import.default);
+  const [name] = specifier.split('/');
+  const commonjs = createRequire(join(clone, 'libs', name, 'package.json')).resolve(specifier);
+  return import(pathToFileURL(commonjs.replace('/dist/cjs/', '/dist/')).href);
 }
 
 /** The entry points of rocketmq-core, as `core.d.mts` describes them. */
 export async function coreOf(clone) {
   const [client, broker, namesrv, testing] = await Promise.all(
-    ['client', 'broker', 'namesrv', 'testing'].map((name) => loadEntry(clone, `rocketmq-core/${name}`)),
+    ['client', 'broker', 'namesrv', 'internal/testing'].map((name) => loadEntry(clone, `rocketmq-core/${name}`)),
   );
   return { client, broker, namesrv, testing };
 }

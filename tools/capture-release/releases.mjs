@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 
 const RELEASED = resolve(import.meta.dirname, '../../released');
 
-export const compareVersions = (a, b) => a.localeCompare(b, 'en', { numeric: true });
+const compareVersions = (a, b) => a.localeCompare(b, 'en', { numeric: true });
 
 export const releasedPath = (release, ...path) => join(RELEASED, release, ...path);
 
@@ -15,6 +15,9 @@ export const releases = () =>
   readdirSync(RELEASED)
     .filter((name) => /^\d/.test(name))
     .sort(compareVersions);
+
+/** The only release whose programs, commands and settings are promised. Stored data is promised for all of them. */
+export const lastRelease = () => releases().at(-1);
 
 export const isSince = (release, first) => compareVersions(release, first) >= 0;
 

@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { consumerDefaults, producerDefaults } from './client-defaults.mjs';
-import { load, runProgram } from './programs.mjs';
+import { consumerDefaults, moduleDefaults, producerDefaults } from './client-defaults.mjs';
+import { load, loadEntry, runProgram } from './programs.mjs';
 
 /** Command lines that end by themselves, for their exit codes. */
 const COMMAND_LINES = [['--version'], ['--help'], ['-p'], ['--noSuchFlag=1'], ['--listenPort=none'], ['-c', '/no/such/file'], ['surplus']];
@@ -63,5 +63,8 @@ export async function settingsOf(clone) {
   files.set('consumers.json', JSON.stringify(consumerDefaults(await loadCore(clone, 'client/index'))));
   const options = (name) => loadCore(clone, `client/config/${name}-options`);
   files.set('producers.json', JSON.stringify(producerDefaults(await options('client'), await options('producer'))));
+  const nest = { ...(await loadEntry(clone, 'nest-rocketmq')), ...(await loadEntry(clone, 'nest-rocketmq/testing')) };
+  const { NestFactory } = await load(clone, 'node_modules/@nestjs/core/index.js');
+  files.set('module.json', JSON.stringify(await moduleDefaults({ ...nest, NestFactory })));
   return files;
 }

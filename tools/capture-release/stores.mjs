@@ -106,7 +106,7 @@ export async function backupsOf(clone) {
   await broker.end();
   await nameServer.end();
   const found = await observeBackup(core, folder, image, record);
-  const { MetadataExport } = await loadEntry(clone, 'rocketmq-core/protocol');
+  const { MetadataExport } = await loadEntry(clone, 'rocketmq-core/internal/protocol');
   const imported = await observeImport(core, folder, MetadataExport.decode(exported), record);
   rmSync(folder, { recursive: true });
   return new Map([

@@ -1,7 +1,7 @@
-// Type-checks the TypeScript examples (```ts) of the README files and the pages under docs/ against the sources of the packages.
+// Type-checks the TypeScript examples (```ts) of the README files and the pages under docs/ against the built declarations of the packages.
 // An example need not import what the main entry points export, nor declare the names of tools/checks/example-names.d.ts.
 // An example whose first line is a comment such as `// src/main.ts` can be imported under that name by the other examples of its page.
-// Usage: node tools/checks/examples.mjs [page ...]      prints each error with page and line; exit code 1 when there is one
+// Usage: node tools/checks/examples.mjs [checkout with the pages]      prints each error with page and line; exit code 1 when there is one
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import ts from 'typescript';
@@ -10,21 +10,21 @@ import ts from 'typescript';
 const PLACE = resolve('libs/nest-rocketmq/examples');
 // The first entry point that exports a name provides it.
 const ENTRY_POINTS = ['nest-rocketmq', 'rocketmq-core/client', '@nestjs/common', '@nestjs/core', '@nestjs/microservices'];
+const [checkout = '.'] = process.argv.slice(2);
 const DECLARATIONS = [resolve('tools/checks/example-names.d.ts')];
 
 /** Pages that people write: in the root, beside each package, and below docs/, where docs/api is generated. Translations repeat the English code. */
 function writtenPages() {
-  const packages = ['libs', 'apps'].flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
-  const beside = ['.', ...packages].flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
-  const below = readdirSync('docs', { recursive: true }).map((name) => join('docs', name));
+  const pathsIn = (folder, recursive = false) => readdirSync(join(checkout, folder), { recursive }).map((name) => join(folder, name));
+  const packages = ['libs', 'apps'].flatMap((folder) => pathsIn(folder));
+  const beside = ['.', ...packages].flatMap((folder) => pathsIn(folder));
+  const below = pathsIn('docs', true);
   return [...beside, ...below].filter((path) => path.endsWith('.md') && !path.includes('zh-CN') && !path.startsWith(join('docs', 'api')));
 }
 
-const pages = process.argv.length > 2 ? process.argv.slice(2) : writtenPages();
-
 const { options } = ts.parseJsonConfigFileContent(ts.readConfigFile('tsconfig.dev.json', ts.sys.readFile).config, ts.sys, '.');
 // With isolated modules a type in a decorated signature has to come from `import type`, which examples leave out.
-Object.assign(options, { isolatedModules: false, declaration: false });
+Object.assign(options, { isolatedModules: false, declaration: false, paths: undefined });
 
 const examples = new Map();
 const host = ts.createCompilerHost(options, true);
@@ -75,8 +75,8 @@ function collect(node, names) {
 }
 
 const exported = exportedNames();
-for (const page of pages) {
-  const text = readFileSync(page, 'utf8');
+for (const page of writtenPages()) {
+  const text = readFileSync(join(checkout, page), 'utf8');
   // `nest new` writes this file, so the tutorial shows only its changes.
   if (page === join('docs', 'start.md')) examples.set(join(PLACE, page, 'app.module.ts'), 'export class AppModule {}');
   for (const { 1: code, index } of text.matchAll(/^```ts\n([\s\S]*?)^```$/gm)) {

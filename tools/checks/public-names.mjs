@@ -1,37 +1,95 @@
-// Publishing a name is a promise, so it takes an entry in a committed list: the declarations of the newest release, or `released/next.json`.
-import { join } from 'node:path';
+// A name is public only if the manual names it, or if it is a type in the signature of such a name.
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, sep } from 'node:path';
+import ts from 'typescript';
+import { isPart } from '../../scripts/build/parts.mjs';
 import { manifest } from '../../scripts/build/tree.mjs';
 
 const PACKAGES = ['libs/rocketmq-core', 'libs/nest-rocketmq', 'libs/rocketmq-grpc', 'libs/rocketmq-server', 'apps/console'];
-/** Only the packages of this project use these entry points. */
-const PRIVATE = ['./internal', './base', './launch', './gateway'];
+/** The translation repeats the English pages, and the other folders are generated or meant for contributors. */
+const NOT_FOR_USERS = ['zh-CN', 'api', 'internals', 'formats'];
 
 /** The entry points of a checkout, each with the name that a program imports, its built declarations and its source. */
 export function publicEntries(root) {
   return PACKAGES.flatMap((folder) => {
     const { name, exports } = manifest(join(root, folder));
     return Object.entries(exports)
-      .filter(([path, target]) => !PRIVATE.includes(path) && target.import?.types !== undefined)
-      .map(([path, target]) => {
-        const { types } = target.import;
-        const source = types.replace('./dist/', folder.startsWith('apps/') ? 'src/' : '').replace('.d.ts', '.ts');
-        return { name: name + path.slice(1), types: join(root, folder, types), source: join(root, folder, source) };
-      });
+      .filter(([path, target]) => !/^\.\/(internal\/|package\.json)/.test(path) && !isPart(target))
+      .map(
+        ([
+          path,
+          {
+            import: { types },
+          },
+        ]) => {
+          const source = types.replace('./dist/', folder.startsWith('apps/') ? 'src/' : '').replace('.d.ts', '.ts');
+          return { name: name + path.slice(1), types: join(root, folder, types), source: join(root, folder, source) };
+        },
+      );
   });
 }
 
-/** Each argument has the names by entry point. @returns a sentence for each new name that `next` lacks, and for each that it has in vain */
-export function unlistedNames({ exported, released, next }) {
-  return Object.keys({ ...exported, ...next }).flatMap((entry) => {
-    const added = (exported[entry] ?? []).filter((name) => !released[entry]?.includes(name));
-    const listed = next[entry] ?? [];
-    return [
-      ...added
-        .filter((name) => !listed.includes(name))
-        .map((name) => `${entry}: ${name} is new; list it in released/next.json, or keep it private`),
-      ...listed
-        .filter((name) => !added.includes(name))
-        .map((name) => `${entry}: ${name} is no new export; remove it from released/next.json`),
-    ];
+/** Compiles declaration files as a strict project with TypeScript's default for `skipLibCheck` does. */
+export const declarationsProgram = (root, files) =>
+  ts.createProgram(files, {
+    module: ts.ModuleKind.NodeNext,
+    target: ts.ScriptTarget.ES2023,
+    lib: ['lib.es2023.d.ts'],
+    strict: true,
+    types: ['node'],
+    typeRoots: [join(root, 'node_modules/@types')],
   });
+
+/** The text of the pages for users, including the README of each package. */
+export function manualOf(root) {
+  const pages = readdirSync(join(root, 'docs'), { recursive: true })
+    .filter((path) => path.endsWith('.md') && !NOT_FOR_USERS.includes(path.split(sep)[0]))
+    .map((path) => join('docs', path));
+  return [...pages, ...['.', ...PACKAGES].map((folder) => join(folder, 'README.md'))]
+    .map((path) => readFileSync(join(root, path), 'utf8'))
+    .join('\n');
+}
+
+/** In prose, only a word with a capital inside it is certain to be a name. */
+function namesIn(manual) {
+  const code = manual.match(/```[^]*?```|`[^`\n]+`/g) ?? [];
+  return new Set([...code.flatMap((text) => text.match(/[\w$]+/g) ?? []), ...(manual.match(/\w*[a-z][A-Z]\w*/g) ?? [])]);
+}
+
+const resolved = (checker, symbol) => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol);
+
+/** @returns the given symbols, and every declaration that their signatures lead to */
+function withSignatures(checker, symbols) {
+  // The loop also visits the symbols that it adds.
+  const found = new Set(symbols.map((symbol) => resolved(checker, symbol)));
+  const visit = (node) => {
+    const name = node.typeName ?? node.exprName ?? node.qualifier ?? (ts.isExpressionWithTypeArguments(node) ? node.expression : undefined);
+    const symbol = name && checker.getSymbolAtLocation(name);
+    if (symbol !== undefined) found.add(resolved(checker, symbol));
+    ts.forEachChild(node, visit);
+  };
+  for (const { declarations = [] } of found)
+    for (const node of declarations) if (!node.getSourceFile().fileName.includes('/node_modules/')) visit(node);
+  return found;
+}
+
+/**
+ * @param program has the declarations of the entries
+ * @returns a sentence for each entry point and each export that is public without being documented
+ */
+export function undocumented(program, entries, manual) {
+  const checker = program.getTypeChecker();
+  const exportsOf = ({ types }) => checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(types)));
+  const names = namesIn(manual);
+  const isNamed = ({ name }) => names.has(name);
+  const inSignatures = withSignatures(checker, entries.flatMap(exportsOf).filter(isNamed));
+  const isInSignature = (target) => (target.flags & ts.SymbolFlags.Type) !== 0 && inSignatures.has(target);
+  const isPublic = (symbol) => isNamed(symbol) || isInSignature(resolved(checker, symbol));
+  const isOnPage = (name) => new RegExp(`['\`](${name}|${name.replace(/^rocketmq-/, 'nest-rocketmq/')})['\`]`).test(manual);
+  return entries.flatMap((entry) => [
+    ...(isOnPage(entry.name) ? [] : [`no page names the entry point ${entry.name}: document it, or move it below internal`]),
+    ...exportsOf(entry)
+      .filter((symbol) => !isPublic(symbol))
+      .map(({ name }) => `no page names ${name} of ${entry.name}, and no documented signature has it: document it, or keep it private`),
+  ]);
 }

@@ -5,12 +5,13 @@
 // Usage: node tools/installs/packages.mjs              what continuous integration runs: one case of each kind
 //        node tools/installs/packages.mjs <pattern>    only the checks whose names match, such as `tutorial` or `pnpm`
 //        TEST_BREADTH=release node tools/installs/packages.mjs  the other cases: more versions, forms and package managers, the separate packages, publishing,
-//                                                               the page on production, and restarts of `rocketmq serve` under traffic
+//                                                               the page on production, restarts of `rocketmq serve` under traffic, and the programs of the last release
 import { copyFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { manifest } from '../../scripts/build/tree.mjs';
 import { fullTarballName, PARTS, withFullImports } from '../../scripts/release/full-package.mjs';
+import { buildLastRelease } from '../capture-release/build-last-release.mjs';
 import { runApplication } from './packages/applications.mjs';
 import { startCollector } from './packages/collector.mjs';
 import {
@@ -100,7 +101,7 @@ async function judgeFurtherParts() {
 async function loadEntries(path) {
   const entries = libraries.flatMap((library) => {
     const { name, exports } = manifest(library);
-    const names = Object.keys(exports).filter((entry) => entry !== './package.json');
+    const names = Object.keys(exports).filter((entry) => !/^\.\/(internal\/|package\.json)/.test(entry));
     return names.map((entry) => name + entry.slice(1));
   });
   const check = (entry, load) => `if (Object.keys(${load}('${entry}')).length === 0) throw new Error('${entry} exports nothing');`;
@@ -118,7 +119,7 @@ async function runService(path) {
     const said = (await run(process.execPath, [file, join(path, `data-of-${file}`)], { cwd: path })).trim();
     if (withoutSlowStart(said) !== 'confirmed first') throw new Error(`${file} in ${path} said ${said}`);
   }
-  writeProgram(path, 'both-forms.mjs', readFileSync('tools/installs/packages/both-forms.mjs', 'utf8'));
+  copyFileSync('tools/installs/packages/both-forms.mjs', join(path, 'both-forms.mjs'));
   await run(process.execPath, ['both-forms.mjs'], { cwd: path });
   const { version } = manifest(join(path, 'node_modules/@nestjs/core'));
   return `a service runs with Nest ${version}, as an ES module, as CommonJS, and as both in one process`;
@@ -136,11 +137,10 @@ async function runGateway(path, isInstalled) {
 async function checkApplication(application, at) {
   const env = await environmentWith(application);
   const { path, line } = await runApplication(join(folder, `application-${at}`), application, { env, release });
-  const isFull = installsFullPackage(application.way);
-  const hasAllParts = isFull || ['git', 'rootTarball'].includes(application.way);
+  const hasAllParts = installsFullPackage(application.way) || application.way === 'git';
   const lines = [line, await runGateway(path, hasAllParts)];
   if (hasAllParts) lines.push(await runServe(path, env));
-  if (isFull) lines.push(await runFull(path, env));
+  if (hasAllParts) lines.push(await runFull(path, env));
   if (application.platform === 'express') lines.push(await runService(path));
   if (application.terminus !== undefined) lines.push(await runHealth(path));
   return lines.join('\n');
@@ -168,6 +168,22 @@ async function checkWithNpm() {
 
 const checkWithPnpm = async () => (await followTutorial('pnpm')).lines.join('\n');
 
+/** The programs of the last release run unchanged on today's package file. */
+async function checkLastRelease() {
+  const checkout = await buildLastRelease();
+  const examples = await run(process.execPath, ['tools/checks/examples.mjs', checkout]);
+  const collector = await startCollector();
+  const env = { ...(await environmentWith({ node: TUTORIAL_NODE })), OBSERVE_ENDPOINT: collector.url };
+  const tools = { manager: 'npm', env, checkout };
+  try {
+    const tutorial = await runTutorial(await createApplication(join(folder, 'last-release'), fullTarball, tools), tools, collector);
+    const sample = await run(process.execPath, ['tools/installs/sample.mjs', 'postgres', checkout, fullTarball]);
+    return [examples, tutorial, sample].map((line) => `of the last release: ${line.trim()}`).join('\n');
+  } finally {
+    collector.stop();
+  }
+}
+
 async function checkProduction() {
   const collector = await startCollector();
   const tools = { manager: 'npm', env: { ...(await environmentWith({ node: TUTORIAL_NODE })), OBSERVE_ENDPOINT: collector.url } };
@@ -182,7 +198,7 @@ async function checkProduction() {
 
 /** Checks that a service that only uses the client loads no server. Consumers share the layer `filter`, to evaluate each other's SQL92. */
 async function checkClient(path) {
-  for (const entry of [hasFullPackage(path) ? 'nest-rocketmq/core/client' : 'rocketmq-core/client', 'nest-rocketmq']) {
+  for (const entry of ['nest-rocketmq/core/client', 'nest-rocketmq']) {
     const server = (await filesOf(path, entry)).find((url) =>
       /rocketmq[-/](core\/dist\/src\/(broker|namesrv|service|store)|grpc|server|broker|namesrv|console)\/|protobufjs/.test(url),
     );
@@ -231,7 +247,7 @@ const installedIn = (path, workspace) => join(path, 'node_modules', manifest(wor
 
 async function checkSeparate(workspaces) {
   const dependencies = { ...nestOf(), '@nestjs/terminus': '^12' };
-  const path = await project(join(folder, 'separate'), { dependencies }, workspaces.map(tarballOf));
+  const path = await project(join(folder, 'separate'), { dependencies }, [...workspaces, consoleWorkspace].map(tarballOf));
   for (const workspace of workspaces) checkContent(installedIn(path, workspace));
   return [await loadEntries(path), await checkClient(path), await runGateway(path, true), await runHealth(path)].join('\n');
 }
@@ -269,6 +285,7 @@ async function releaseChecks() {
   const workspaces = [...libraries, gateway, ...programs];
   const vitest = await project(join(folder, 'vitest'), { dependencies: { vitest: VITEST } });
   return [
+    ['last release', checkLastRelease],
     ['registry', () => runRegistry(join(folder, 'registry'), release)],
     ...named('application', furtherApplications, checkApplication),
     ...named('contract', furtherCombinations, (row, at) => contract(row, at, vitest)),

@@ -1,6 +1,6 @@
 // Copies the order service out, as its README says. The copy must install, pass its linter and its tests, and take an order, both under `npm start`
 // and as its Dockerfile builds it.
-// Usage: node tools/installs/sample.mjs [mysql|postgres]
+// Usage: node tools/installs/sample.mjs [mysql|postgres] [<clone with the sample> <package file that replaces its own>]
 // The default is mysql, because those sources are complete only in a copy. The release check uses postgres, whose sources the other steps test in place.
 import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
@@ -121,12 +121,14 @@ async function checkCopy(database, cwd) {
   console.log(`the copy for ${database} installs, passes its linter and tests, and takes an order in development and in production`);
 }
 
-const [database = 'mysql'] = process.argv.slice(2);
+const [database = 'mysql', checkout = '.', tarball] = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), 'my shop-'));
-const copy = (name, ...flags) => run('npm', ['run', 'copy-sample', '--', join(folder, name), ...flags]);
+const copy = (name, ...flags) => run('npm', ['run', 'copy-sample', '--', join(folder, name), ...flags], { cwd: checkout });
 await copy(database, ...(database === 'postgres' ? [] : ['--database', database]));
 await assert.rejects(copy(database), /is not an empty directory/);
 await assert.rejects(copy('other', '--database', 'oracle'), /usage: /);
-await checkCopy(database, join(folder, database));
+const project = join(folder, database);
+if (tarball !== undefined) cpSync(tarball, join(project, manifest(project).dependencies['nest-rocketmq'].slice('file:'.length)));
+await checkCopy(database, project);
 // After a failure the copy stays, for inspection.
 await run('rm', ['-r', folder]);

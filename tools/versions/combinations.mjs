@@ -45,11 +45,11 @@ export const applications = [{ nest: '11.0.13', platform: 'express', manager: 'p
 /** For the release check. With the tutorial and the row above, they cover each package manager and each form of the packages. */
 export const furtherApplications = [
   { nest: '11.0.13', platform: 'fastify', node: '24', manager: 'npm@12', way: 'git' },
-  { nest: '10.4.0', platform: 'express', node: '20.19', manager: 'npm@10', way: 'rootTarball', terminus: '^10' },
+  { nest: '10.4.0', platform: 'express', node: '20.19', manager: 'npm@10', way: 'npm', terminus: '^10' },
   { nest: '10.4.22', platform: 'fastify', node: '22.12', manager: 'yarn@1', way: 'yarn', isMonorepo: true },
   { nest: '10.4.15', platform: 'fastify', node: '20.19', manager: 'pnpm@9', way: 'pnpmSeparate' },
   { nest: '11.1.18', platform: 'fastify', node: '22.12', manager: '@yarnpkg/cli-dist@4', way: 'yarn' },
-  { nest: '12.0.1', platform: 'express', node: '24', manager: 'npm@11', way: 'folders', terminus: '12.0.0', ...mismatched },
+  { nest: '12.0.1', platform: 'express', node: '24', manager: 'npm@11', way: 'npmSeparate', terminus: '12.0.0', ...mismatched },
 ];
 
 /** The major version that `nest new` installs. It does not support Node 20. */

@@ -72,7 +72,8 @@ export class Tracer {
     return this.within({ layer: 'delivery', call }, work);
   }
 
-  async aroundMethod({ callState }: RocketMQContext, method: () => Promise<unknown>): Promise<unknown> {
+  async aroundMethod(context: RocketMQContext, method: () => Promise<unknown>): Promise<unknown> {
+    const { callState } = context;
     const call = this.current?.call;
     if (call === undefined) return method();
     if (callState.transaction !== undefined) call.transaction = callState.transaction.keepsWrites === true ? 'stand-in' : 'real';

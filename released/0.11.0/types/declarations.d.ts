@@ -5,7 +5,6 @@ import type { ConfigurableModuleAsyncOptions } from '@nestjs/common';
 import type { CustomTransportStrategy } from '@nestjs/microservices';
 import type { DiscoveryService } from '@nestjs/core';
 import type { DynamicModule } from '@nestjs/common';
-import type { EventEmitter } from 'node:events';
 import type { ExecutionContext } from '@nestjs/common';
 import type { FactoryProvider } from '@nestjs/common';
 import type { HealthIndicatorResult } from '@nestjs/terminus';
@@ -38,9 +37,6 @@ import type { Transport } from '@nestjs/microservices';
 import type { Type } from '@nestjs/common';
 import type { WritePacket } from '@nestjs/microservices';
 
-export declare const ACCESS_KEY = 'AccessKey';
-export declare const AUTO_CREATE_QUEUES = 4;
-export declare const AUTO_CREATE_TOPIC = 'TBW102';
 export type Access = 'pub' | 'sub' | 'admin' | 'any';
 export interface AccessOptions {
   readonly actions: RequestAction | readonly RequestAction[];
@@ -58,67 +54,6 @@ export interface AccessRule {
   readonly isOpenToConsumers?: boolean;
 }
 export declare const Ack: Outcome;
-export declare const AckLiteMessage: CheckedCommand<{}, {}>;
-export declare const AckMessage: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly extraInfo: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly offset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly liteTopic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export declare class AclAdmin {
   protected constructor();
   put(
@@ -164,58 +99,12 @@ export declare const AclInfo: Body<
   }>
 >;
 export type AclInfo = BodyOf<typeof AclInfo>;
-export declare const AclList: Body<
-  readonly Fielded<{
-    readonly policies: BodyField<
-      readonly Fielded<{
-        readonly entries: BodyField<
-          readonly Fielded<{
-            readonly actions: BodyField<readonly string[]>;
-            readonly decision: BodyField<string>;
-            readonly resource: BodyField<string>;
-            readonly sourceIps: BodyField<readonly string[]>;
-          }>[]
-        >;
-        readonly policyType: BodyField<string>;
-      }>[]
-    >;
-    readonly subject: BodyField<string>;
-  }>[]
->;
 export type Action = 'Pub' | 'Sub' | 'Get';
 export interface AdapterOptions<Tx> extends Omit<SqlIdempotencyOptions<Tx>, 'transactions'> {
   readonly adapter: DatabaseAdapter<Tx>;
   readonly watchdog?: boolean;
 }
-export declare const AddBroker: CheckedCommand<
-  {
-    readonly configPath: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const AddWritePermOfBroker: CheckedCommand<
-  {
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly addTopicCount: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  }
->;
-export type AddedFields = readonly (readonly [name: string, value: string])[];
 export type AddressMap = Readonly<Record<string, string>> | ((address: string) => string | null | undefined);
-export declare const AdjustConsumerThreadPool: CheckedCommand<{}, {}>;
 export declare class AdminCall {
   protected constructor();
   get clock(): Clock;
@@ -314,12 +203,6 @@ export type AlwaysKeys<F extends BodyFields> = {
     : never;
 }[keyof F];
 export type Answer = (packet: WritePacket) => void;
-export declare class AnswerPrinter {
-  readonly bytes: Buffer<ArrayBuffer>;
-  frame: Buffer<ArrayBuffer>;
-  constructor(language: string);
-  print<C extends Command>(command: C, answer: PlainAnswer<C> | BareAnswer): number;
-}
 export interface Answer_2<C extends Command> {
   readonly code: number;
   readonly remark: string | undefined;
@@ -428,158 +311,6 @@ export interface AuditReport {
   readonly missingCount: number;
   readonly missing: readonly MissingMessage[];
 }
-export declare const AuthCreateAcl: CheckedCommand<
-  {
-    readonly subject: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const AuthCreateUser: CheckedCommand<
-  {
-    readonly username: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const AuthDeleteAcl: CheckedCommand<
-  {
-    readonly subject: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly policyType: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly resource: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const AuthDeleteUser: CheckedCommand<
-  {
-    readonly username: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const AuthGetAcl: CheckedCommand<
-  {
-    readonly subject: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const AuthGetUser: CheckedCommand<
-  {
-    readonly username: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const AuthListAcl: CheckedCommand<
-  {
-    readonly subjectFilter: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly resourceFilter: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const AuthListUser: CheckedCommand<
-  {
-    readonly filter: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly sealed: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const AuthMetadata: Body<
-  Fielded<{
-    readonly users: BodyField<
-      readonly Fielded<{
-        readonly password: BodyField<string>;
-        readonly userStatus: BodyField<string>;
-        readonly userType: BodyField<string>;
-        readonly username: BodyField<string>;
-      }>[]
-    >;
-    readonly acls: BodyField<
-      readonly Fielded<{
-        readonly policies: BodyField<
-          readonly Fielded<{
-            readonly entries: BodyField<
-              readonly Fielded<{
-                readonly actions: BodyField<readonly string[]>;
-                readonly decision: BodyField<string>;
-                readonly resource: BodyField<string>;
-                readonly sourceIps: BodyField<readonly string[]>;
-              }>[]
-            >;
-            readonly policyType: BodyField<string>;
-          }>[]
-        >;
-        readonly subject: BodyField<string>;
-      }>[]
-    >;
-  }>
->;
-export declare const AuthUpdateAcl: CheckedCommand<
-  {
-    readonly subject: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const AuthUpdateUser: CheckedCommand<
-  {
-    readonly username: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const BENCHMARK_TOPIC = 'BenchmarkTest';
-export declare const BLANK_SIZE_MIN = 8;
 export declare class BackgroundLimit {
   constructor(runningMax: number);
   queue(): BackgroundQueue;
@@ -653,53 +384,10 @@ export interface BackupSummary {
   readonly settings: Readonly<Record<string, string>>;
   readonly warnings: readonly string[];
 }
-export type BareAnswer = Omit<PlainAnswer<Command>, 'header' | 'ext'> & {
-  readonly header?: undefined;
-  readonly ext?: undefined;
-};
-export type BatchAck = BodyOf<typeof BatchAck_2>;
-export declare const BatchAckMessage: CheckedCommand<{}, {}>;
-export declare const BatchAckMessageRequestBody: Body<
-  Fielded<{
-    readonly acks: DefaultedField<
-      readonly Fielded<{
-        readonly b: DefaultedField<Buffer<ArrayBufferLike>>;
-        readonly c: DefaultedField<string>;
-        readonly it: DefaultedField<number>;
-        readonly pt: DefaultedField<number>;
-        readonly q: DefaultedField<number>;
-        readonly r: DefaultedField<string>;
-        readonly rq: DefaultedField<number>;
-        readonly so: DefaultedField<number>;
-        readonly t: DefaultedField<string>;
-      }>[]
-    >;
-    readonly brokerName: BodyField<string>;
-  }>
->;
-export type BatchAckMessageRequestBody = BodyOf<typeof BatchAckMessageRequestBody>;
-export declare const BatchAck_2: Body<
-  Fielded<{
-    readonly b: DefaultedField<Buffer<ArrayBufferLike>>;
-    readonly c: DefaultedField<string>;
-    readonly it: DefaultedField<number>;
-    readonly pt: DefaultedField<number>;
-    readonly q: DefaultedField<number>;
-    readonly r: DefaultedField<string>;
-    readonly rq: DefaultedField<number>;
-    readonly so: DefaultedField<number>;
-    readonly t: DefaultedField<string>;
-  }>
->;
-export interface BatchDraft<P extends Properties = string> extends Omit<MessageDraft, keyof BatchItem_2 | 'isCopy'> {
-  readonly messages: readonly BatchItem_2<P>[];
+export interface BatchDraft<P extends Properties = string> extends Omit<MessageDraft, keyof BatchItem | 'isCopy'> {
+  readonly messages: readonly BatchItem<P>[];
 }
-export type BatchItem = BatchItemOf<string>;
-export interface BatchItemOf<P> {
-  readonly flag: number;
-  readonly body: Buffer;
-  readonly properties: P;
-}
+export type BatchItem<P extends Properties = string> = Pick<RecordOf<P>, 'body' | 'properties' | 'flag'>;
 export type BatchItemResult =
   | {
       readonly sent: true;
@@ -710,34 +398,13 @@ export type BatchItemResult =
       readonly messageId: string;
       readonly error: Error;
     };
-export type BatchItem_2<P extends Properties = string> = Pick<RecordOf<P>, 'body' | 'properties' | 'flag'>;
-export interface BatchLease extends Omit<OutboxLease, 'release'> {
-  due(limit: number, scope?: OutboxScope): Promise<readonly OutboxMessage[]>;
-  hold?(id: string, forMs: number, error?: string): Promise<void>;
-  firstHeldAt?(scope: OutboxScope): Promise<number>;
-}
 export type BatchListener = (messages: readonly ReceivedMessage[], context: ConsumeContext) => BatchResult | Promise<BatchResult>;
 export interface BatchOptions {
   readonly size: number;
   readonly waitMs?: number;
 }
-export type BatchResult = ListenerResult | readonly ConsumeResult_2[] | PartlyConsumed;
-export interface BatchStore {
-  onAppend: (() => void) | undefined;
-  onCommit?: (() => void) | undefined;
-  withLease<T>(work: (lease: BatchLease | RowsLease) => Promise<T>): Promise<T | undefined>;
-}
+export type BatchResult = ListenerResult | readonly ConsumeResult[] | PartlyConsumed;
 export type Batched<Options> = Options & Required<Pick<TopicListenerOptions, 'batch'>>;
-export declare const BeginBackup: CheckedCommand<
-  {
-    readonly allowStale: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export interface Body<T> {
   readonly name: string;
   readonly kind: BodyKind<T>;
@@ -770,7 +437,7 @@ export declare abstract class BrandedError extends Error {
   abstract readonly [family]: ErrorFamily;
 }
 export interface BroadcastOptions {
-  readonly messageModel?: MessageModel_2;
+  readonly messageModel?: MessageModel;
   readonly onDropped?: (message: DroppedMessage) => void;
   readonly localOffsetStoreDir?: string;
 }
@@ -909,208 +576,6 @@ export type BrokerHealth =
       readonly status: 'down';
       readonly reason: string;
     };
-export declare const BrokerHeartbeat: CheckedCommand<
-  {
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerAddr: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly epoch: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly maxOffset: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly confirmOffset: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly heartbeatTimeoutMills: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly electionPriority: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly claimsSet: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly loneSetEpoch: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly minOffset: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly startsLate: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare class BrokerHost implements MonitoredServer {
-  constructor(broker: Broker | Replica, givesReasons?: boolean, namesrv?: NameServer | undefined, logger?: Logger);
-  get address(): string;
-  get grpcEndpoint(): string | undefined;
-  health(): Health;
-  mayRead(login: Parameters<Broker['mayRead']>[0]): boolean;
-  readiness(): Health;
-  controllerStatus(): ControllerStatus | undefined;
-  metrics(): Promise<Metric[] | undefined>;
-  start(): Promise<void>;
-  openGateway(config: Partial<GrpcSettings>, logger: Logger): Promise<void>;
-  stop(deadlineMs: number): Promise<void>;
-  onFailure(listener: (reason: string) => void): void;
-}
-export declare const BrokerMemberGroup: Body<
-  Fielded<{
-    readonly brokerAddrs: DefaultedField<ReadonlyMap<number, string>>;
-    readonly brokerName: DefaultedField<string>;
-    readonly cluster: DefaultedField<string>;
-  }>
->;
-export type BrokerMemberGroup = BodyOf<typeof BrokerMemberGroup>;
-export declare const BrokerMetadata: Body<
-  Fielded<{
-    readonly brokerName: DefaultedField<string>;
-    readonly topics: DefaultedField<
-      readonly Fielded<{
-        attributes: DefaultedField<ReadonlyMap<string, string>>;
-        order: DefaultedField<boolean>;
-        perm: DefaultedField<number>;
-        readQueueNums: DefaultedField<number>;
-        topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-        topicName: DefaultedField<string>;
-        topicSysFlag: DefaultedField<number>;
-        writeQueueNums: DefaultedField<number>;
-      }>[]
-    >;
-    readonly groups: DefaultedField<
-      readonly Fielded<{
-        readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-        readonly brokerId: DefaultedField<number>;
-        readonly consumeBroadcastEnable: DefaultedField<boolean>;
-        readonly consumeEnable: DefaultedField<boolean>;
-        readonly consumeFromMinEnable: DefaultedField<boolean>;
-        readonly consumeMessageOrderly: DefaultedField<boolean>;
-        readonly consumeTimeoutMinute: DefaultedField<number>;
-        readonly groupName: DefaultedField<string>;
-        readonly groupRetryPolicy: DefaultedField<
-          Fielded<{
-            readonly customizedRetryPolicy: BodyField<
-              Fielded<{
-                readonly next: DefaultedField<readonly number[]>;
-              }>
-            >;
-            readonly exponentialRetryPolicy: BodyField<
-              Fielded<{
-                readonly initial: DefaultedField<number>;
-                readonly max: DefaultedField<number>;
-                readonly multiplier: DefaultedField<number>;
-              }>
-            >;
-            readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
-          }>
-        >;
-        readonly groupSysFlag: DefaultedField<number>;
-        readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
-        readonly retryMaxTimes: DefaultedField<number>;
-        readonly retryQueueNums: DefaultedField<number>;
-        readonly subscriptionDataSet: BodyField<
-          readonly Fielded<{
-            readonly expression: DefaultedField<string>;
-            readonly expressionType: DefaultedField<string>;
-            readonly topic: DefaultedField<string>;
-            readonly version: DefaultedField<number>;
-          }>[]
-        >;
-        readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
-      }>[]
-    >;
-    readonly forbiddenReads: DefaultedField<
-      readonly Fielded<{
-        group: DefaultedField<string>;
-        topic: DefaultedField<string>;
-      }>[]
-    >;
-    readonly consumeModes: DefaultedField<
-      readonly Fielded<{
-        readonly consumerGroup: DefaultedField<string>;
-        readonly mode: DefaultedField<'POP' | 'PULL'>;
-        readonly popShareQueueNum: DefaultedField<number>;
-        readonly topic: DefaultedField<string>;
-      }>[]
-    >;
-    readonly offsets: DefaultedField<
-      readonly Fielded<{
-        readonly group: DefaultedField<string>;
-        readonly topic: DefaultedField<string>;
-        readonly queueId: DefaultedField<number>;
-        readonly offset: DefaultedField<number>;
-        readonly lastMessageId: BodyField<string>;
-      }>[]
-    >;
-    readonly users: DefaultedField<
-      readonly Fielded<{
-        readonly password: BodyField<string>;
-        readonly userStatus: BodyField<string>;
-        readonly userType: BodyField<string>;
-        readonly username: BodyField<string>;
-      }>[]
-    >;
-    readonly acls: DefaultedField<
-      readonly Fielded<{
-        readonly policies: BodyField<
-          readonly Fielded<{
-            readonly entries: BodyField<
-              readonly Fielded<{
-                readonly actions: BodyField<readonly string[]>;
-                readonly decision: BodyField<string>;
-                readonly resource: BodyField<string>;
-                readonly sourceIps: BodyField<readonly string[]>;
-              }>[]
-            >;
-            readonly policyType: BodyField<string>;
-          }>[]
-        >;
-        readonly subject: BodyField<string>;
-      }>[]
-    >;
-  }>
->;
-export type BrokerMetadata = BodyOf<typeof BrokerMetadata>;
-export declare const BrokerNameList: Body<readonly string[]>;
 export interface BrokerNode extends BrokerAddress {
   readonly cluster: string;
   readonly brokerId: number;
@@ -1223,27 +688,11 @@ export declare const BrokerStatsData: Body<
   }>
 >;
 export type BrokerStatsData = BodyOf<typeof BrokerStatsData>;
-export type BrokerStatsItem = BodyOf<typeof BrokerStatsItem_2>;
-export declare const BrokerStatsItem_2: Body<
-  Fielded<{
-    readonly avgpt: DefaultedField<number>;
-    readonly sum: DefaultedField<number>;
-    readonly tps: DefaultedField<number>;
-  }>
->;
 export interface BrokerStatus {
   readonly address: string;
   readonly answers: boolean;
   readonly reason: string | undefined;
 }
-export declare const BrokerSyncInfo: Body<
-  Fielded<{
-    readonly masterAddress: BodyField<string>;
-    readonly masterFlushOffset: DefaultedField<number>;
-    readonly masterHaAddress: BodyField<string>;
-  }>
->;
-export type BrokerSyncInfo = BodyOf<typeof BrokerSyncInfo>;
 export interface BrokerTools {
   readonly call: AdminCall;
   readonly store: StoreReader;
@@ -1266,10 +715,6 @@ export interface Builder {
   add(request: DispatchRequest): void;
   commit?(): void;
 }
-export interface ByteRange {
-  readonly from: number;
-  readonly to: number;
-}
 export interface ByteStream {
   readonly remote: HostAddress;
   readonly local: HostAddress;
@@ -1282,10 +727,6 @@ export interface ByteStream {
   end(): void;
   destroy(): void;
 }
-export declare const CHANGEABLE_SETTINGS = 'changeableSettings';
-export declare const CHECKPOINT_TOPIC = 'CHECKPOINT_TOPIC';
-export declare const CHECK_PERMISSIONS = 'checkPermissions';
-export declare const COMPRESSION_LEVEL = 5;
 export declare class CacheAccount {
   protected constructor();
   reserve(): boolean;
@@ -1360,117 +801,6 @@ export type CertificateSettings = TlsSettings &
   Record<'managementCertPath' | 'managementKeyPath' | 'managementKeyPassword', string> & {
     readonly managementHttps: boolean;
   };
-export declare const ChangeMessageInvisibletime: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly extraInfo: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly offset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly invisibleTime: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly liteTopic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly suspend: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly renewal: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly popTime: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly invisibleTime: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly reviveQid: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  }
->;
-export declare const CheckClientConfig: CheckedCommand<{}, {}>;
-export declare const CheckClientRequestBody: Body<
-  Fielded<{
-    readonly clientId: DefaultedField<string>;
-    readonly group: DefaultedField<string>;
-    readonly namespace: BodyField<string>;
-    readonly subscriptionData: BodyField<
-      Fielded<{
-        readonly classFilterMode: DefaultedField<boolean>;
-        readonly codeSet: DefaultedField<readonly number[]>;
-        readonly expressionType: DefaultedField<string>;
-        readonly subString: DefaultedField<string>;
-        readonly subVersion: DefaultedField<number>;
-        readonly tagsSet: DefaultedField<readonly string[]>;
-        readonly topic: DefaultedField<string>;
-      }>
-    >;
-  }>
->;
-export type CheckClientRequestBody = BodyOf<typeof CheckClientRequestBody>;
 export interface CheckOptions {
   readonly maxMessageSize: number;
   readonly messageId: string;
@@ -1483,118 +813,9 @@ export interface CheckQuestion {
   readonly message: ReceivedMessage;
   readonly answer: (state: TransactionState) => void;
 }
-export declare const CheckRocksdbCqWriteProgress: CheckedCommand<
-  {
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly checkStoreTime: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const CheckRocksdbCqWriteResult: Body<
-  Fielded<{
-    readonly checkResult: BodyField<string>;
-    readonly checkStatus: DefaultedField<number>;
-  }>
->;
-export type CheckRocksdbCqWriteResult = BodyOf<typeof CheckRocksdbCqWriteResult>;
-export declare const CheckTransactionState: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly tranStateTableOffset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly commitLogOffset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly msgId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly transactionId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly offsetMsgId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export interface CheckedCommand<Q extends Fields = Fields, R extends Fields = Fields> extends Command<Q, R> {
+export interface CheckedCommand<Q extends Fields_2 = Fields_2, R extends Fields_2 = Fields_2> extends Command<Q, R> {
   readonly accessRule: AccessRule;
 }
-export declare const CleanBrokerData: CheckedCommand<
-  {
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerControllerIdsToClean: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly isCleanLivingBroker: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly invokeTime: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const CleanExpiredConsumequeue: CheckedCommand<{}, {}>;
-export declare const CleanUnusedTopic: CheckedCommand<{}, {}>;
 export declare class ClientAdmin {
   protected constructor();
   runningInfo({ group, clientId }: ConsumerChoice, limits?: AdminCallLimits): Promise<ConsumerRunningInfo>;
@@ -1677,66 +898,8 @@ export interface Clock {
   nextTurn(callback: () => void): void;
   readonly timeline?: Timeline | undefined;
 }
-export type Clock_2 = NonNullable<NonNullable<RocketMQConnectionOptions['client']>['clock']>;
-export declare const CloneGroupOffset: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly srcGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly destGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly offline: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export interface CloneOptions extends AdminCallLimits, Pick<ResetOptions, 'brokerNames'> {
   readonly topic?: string;
-}
-export interface CloudEvent<T = unknown> {
-  readonly specversion: '1.0';
-  readonly id: string;
-  readonly source: string;
-  readonly type: string;
-  readonly subject?: string;
-  readonly time?: string;
-  readonly datacontenttype?: string;
-  readonly dataschema?: string;
-  readonly data: T;
-  readonly [extension: string]: unknown;
 }
 export interface CloudEventsOptions {
   readonly source: string;
@@ -1807,7 +970,7 @@ export interface Codec {
   decode(body: Buffer, message: IncomingAbout): unknown;
   readonly reply?: Codec;
 }
-export interface Command<Q extends Fields = Fields, R extends Fields = Fields> {
+export interface Command<Q extends Fields_2 = Fields_2, R extends Fields_2 = Fields_2> {
   readonly code: number;
   readonly name: string;
   readonly access: Access;
@@ -1820,26 +983,6 @@ export interface Command<Q extends Fields = Fields, R extends Fields = Fields> {
   readonly readRequest: ((ext: ScannedExt) => Received<Q> | undefined) | undefined;
   readonly requestRows: FieldRows;
   readonly responseRows: FieldRows;
-}
-export type CommandLine =
-  | {
-      readonly kind: 'run';
-      readonly file: string | undefined;
-      readonly print: boolean;
-      readonly flags: ReadonlyMap<string, string>;
-    }
-  | {
-      readonly kind: 'answered' | 'refused';
-    };
-export interface CommandRow<Q extends Fields, R extends Fields> {
-  code: number;
-  name: string;
-  naming?: Naming;
-  needsKnownLanguage?: boolean;
-  misreadsError?: Command['misreadsError'];
-  request: Q;
-  response: R;
-  readRequest?: (ext: ScannedExt) => Received<NoInfer<Q>> | undefined;
 }
 export declare class CommitLog {
   readonly segments: SegmentList;
@@ -1919,7 +1062,7 @@ export declare const ConfigurableModuleClass_6: import('@nestjs/common').Configu
   RocketMQModuleExtras
 >;
 export interface ConfiguredListener extends ListenerConfiguration {
-  readonly deadLettersOf?: Setting_2<string>;
+  readonly deadLettersOf?: Setting<string>;
 }
 export declare class ConfiguredListeners {
   constructor(first?: false | Readonly<Record<string, ConfiguredListener>>);
@@ -1958,17 +1101,6 @@ export interface ConnectedProducer extends ConnectedClient {
   readonly group: string;
   readonly lastSentAt: number | undefined;
 }
-export declare const Connection: Body<
-  Fielded<{
-    readonly clientAddr: DefaultedField<string>;
-    readonly clientId: DefaultedField<string>;
-    readonly language: BodyField<
-      'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
-    >;
-    readonly version: DefaultedField<number>;
-  }>
->;
-export type Connection = BodyOf<typeof Connection>;
 export type ConnectionPhase = 'created' | 'connecting' | 'connected' | 'draining' | 'stopped' | 'crashed';
 export type ConnectionState = ConnectionPhase | 'disconnected' | 'reconnecting' | 'rebalancing';
 export declare class ConnectionStatus {
@@ -2001,16 +1133,6 @@ export interface ConsoleOptions {
   readonly logger?: Logger;
   readonly clock?: Clock;
 }
-export declare const ConsumeByWho: Body<
-  Fielded<{
-    readonly consumedGroup: DefaultedField<readonly string[]>;
-    readonly notConsumedGroup: DefaultedField<readonly string[]>;
-    readonly offset: DefaultedField<number>;
-    readonly queueId: DefaultedField<number>;
-    readonly topic: BodyField<string>;
-  }>
->;
-export type ConsumeByWho = BodyOf<typeof ConsumeByWho>;
 export interface ConsumeContext {
   readonly group: string;
   readonly queue: MessageQueue;
@@ -2031,73 +1153,7 @@ export type ConsumeFrom =
   | {
       readonly timestamp: Date;
     };
-export type ConsumeFromWhere = (typeof consumeFromWheres)[number];
-export type ConsumeFromWhere_2 = 'CONSUME_FROM_LAST_OFFSET' | 'CONSUME_FROM_FIRST_OFFSET' | 'CONSUME_FROM_TIMESTAMP';
-export declare const ConsumeMessageDirectly: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly clientId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly msgId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topicSysFlag: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly groupSysFlag: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
+export type ConsumeFromWhere = 'CONSUME_FROM_LAST_OFFSET' | 'CONSUME_FROM_FIRST_OFFSET' | 'CONSUME_FROM_TIMESTAMP';
 export declare const ConsumeMessageDirectlyResult: Body<
   Fielded<{
     readonly autoCommit: DefaultedField<boolean>;
@@ -2152,20 +1208,7 @@ export declare class ConsumeQueue {
   takeExpired(): Segment | undefined;
   firstFrom(physicalOffset: number): number;
 }
-export type ConsumeQueueData = BodyOf<typeof ConsumeQueueData_2>;
-export declare const ConsumeQueueData_2: Body<
-  Fielded<{
-    readonly bitMap: BodyField<string>;
-    readonly eval: DefaultedField<boolean>;
-    readonly extendDataJson: BodyField<string>;
-    readonly msg: BodyField<string>;
-    readonly physicOffset: DefaultedField<number>;
-    readonly physicSize: DefaultedField<number>;
-    readonly tagsCode: DefaultedField<bigint>;
-  }>
->;
-export type ConsumeResult = (typeof consumeResults)[number];
-export type ConsumeResult_2 =
+export type ConsumeResult =
   | undefined
   | ({
       readonly retry: boolean;
@@ -2181,30 +1224,6 @@ export interface ConsumeStartTrace extends Common, Pick<Labelled, 'keys'> {
   readonly requestId: string;
   readonly reconsumeTimes: number;
 }
-export declare const ConsumeStats: Body<
-  Fielded<{
-    readonly consumeTps: DefaultedField<number>;
-    readonly offsetTable: DefaultedField<
-      QueueEntries<
-        Fielded<{
-          readonly brokerOffset: DefaultedField<number>;
-          readonly consumerOffset: DefaultedField<number>;
-          readonly doneCount: BodyField<number>;
-          readonly lastTimestamp: DefaultedField<number>;
-          readonly leaseCount: BodyField<number>;
-          readonly leases: BodyField<
-            readonly Fielded<{
-              readonly queueOffset: DefaultedField<number>;
-              readonly untilMs: DefaultedField<number>;
-            }>[]
-          >;
-          readonly pullOffset: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>
->;
-export type ConsumeStats = BodyOf<typeof ConsumeStats>;
 export declare const ConsumeStatsList: Body<
   Fielded<{
     readonly brokerAddr: BodyField<string>;
@@ -2239,17 +1258,6 @@ export declare const ConsumeStatsList: Body<
   }>
 >;
 export type ConsumeStatsList = BodyOf<typeof ConsumeStatsList>;
-export type ConsumeStatus = BodyOf<typeof ConsumeStatus_2>;
-export declare const ConsumeStatus_2: Body<
-  Fielded<{
-    readonly consumeFailedMsgs: DefaultedField<number>;
-    readonly consumeFailedTPS: DefaultedField<number>;
-    readonly consumeOKTPS: DefaultedField<number>;
-    readonly consumeRT: DefaultedField<number>;
-    readonly pullRT: DefaultedField<number>;
-    readonly pullTPS: DefaultedField<number>;
-  }>
->;
 export type ConsumeType = (typeof consumeTypes)[number];
 export interface ConsumerChoice {
   readonly group: string;
@@ -2294,91 +1302,10 @@ export declare const ConsumerConnection: Body<
   }>
 >;
 export type ConsumerConnection = BodyOf<typeof ConsumerConnection>;
-export declare const ConsumerData: Body<
-  Fielded<{
-    readonly consumeFromWhere: BodyField<
-      | 'CONSUME_FROM_FIRST_OFFSET'
-      | 'CONSUME_FROM_LAST_OFFSET'
-      | 'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST'
-      | 'CONSUME_FROM_MAX_OFFSET'
-      | 'CONSUME_FROM_MIN_OFFSET'
-      | 'CONSUME_FROM_TIMESTAMP'
-    >;
-    readonly consumeType: BodyField<'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY' | 'CONSUME_POP'>;
-    readonly groupName: DefaultedField<string>;
-    readonly messageModel: BodyField<'BROADCASTING' | 'CLUSTERING' | 'LITE_SELECTIVE'>;
-    readonly subscriptionDataSet: DefaultedField<
-      readonly Fielded<{
-        readonly classFilterMode: DefaultedField<boolean>;
-        readonly codeSet: DefaultedField<readonly number[]>;
-        readonly expressionType: DefaultedField<string>;
-        readonly subString: DefaultedField<string>;
-        readonly subVersion: DefaultedField<number>;
-        readonly tagsSet: DefaultedField<readonly string[]>;
-        readonly topic: DefaultedField<string>;
-      }>[]
-    >;
-    readonly unitMode: DefaultedField<boolean>;
-  }>
->;
-export type ConsumerData = BodyOf<typeof ConsumerData>;
-export type ConsumerFilterData = BodyOf<typeof ConsumerFilterData_2>;
-export declare const ConsumerFilterData_2: Body<
-  Fielded<{
-    readonly bloomFilterData: BodyField<
-      Fielded<{
-        readonly bitNum: DefaultedField<number>;
-        readonly bitPos: BodyField<readonly number[]>;
-      }>
-    >;
-    readonly bornTime: DefaultedField<number>;
-    readonly clientVersion: DefaultedField<number>;
-    readonly consumerGroup: DefaultedField<string>;
-    readonly dead: DefaultedField<boolean>;
-    readonly deadTime: DefaultedField<number>;
-    readonly expression: BodyField<string>;
-    readonly expressionType: BodyField<string>;
-    readonly topic: DefaultedField<string>;
-  }>
->;
-export declare const ConsumerFilterTable: Body<
-  Fielded<{
-    readonly filterDataByTopic: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly groupFilterData: DefaultedField<
-            ReadonlyMap<
-              string,
-              Fielded<{
-                readonly bloomFilterData: BodyField<
-                  Fielded<{
-                    readonly bitNum: DefaultedField<number>;
-                    readonly bitPos: BodyField<readonly number[]>;
-                  }>
-                >;
-                readonly bornTime: DefaultedField<number>;
-                readonly clientVersion: DefaultedField<number>;
-                readonly consumerGroup: DefaultedField<string>;
-                readonly dead: DefaultedField<boolean>;
-                readonly deadTime: DefaultedField<number>;
-                readonly expression: BodyField<string>;
-                readonly expressionType: BodyField<string>;
-                readonly topic: DefaultedField<string>;
-              }>
-            >
-          >;
-          readonly topic: DefaultedField<string>;
-        }>
-      >
-    >;
-  }>
->;
-export type ConsumerFilterTable = BodyOf<typeof ConsumerFilterTable>;
 export interface ConsumerGroup {
   readonly group: string;
-  readonly consumeFromWhere: ConsumeFromWhere_2;
-  readonly messageModel?: MessageModel_2;
+  readonly consumeFromWhere: ConsumeFromWhere;
+  readonly messageModel?: MessageModel;
   readonly consumeType?: ConsumeType;
   readonly subscribed: readonly {
     readonly topic: string;
@@ -2396,21 +1323,6 @@ export interface ConsumerMembership extends Membership {
   renewAt(address: string): Promise<boolean>;
   hasLostBroker(): boolean;
 }
-export declare const ConsumerOffsetSerializeWrapper: Body<
-  Fielded<{
-    readonly dataVersion: BodyField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly offsetTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<number, number>>>;
-    readonly pendingResetTable: BodyField<ReadonlyMap<string, ReadonlyMap<number, number>>>;
-    readonly popTable: BodyField<Buffer<ArrayBufferLike>>;
-  }>
->;
-export type ConsumerOffsetSerializeWrapper = BodyOf<typeof ConsumerOffsetSerializeWrapper>;
 export declare class ConsumerOrchestrator {
   constructor(connection: RocketMQConnection);
   get groups(): readonly GroupRunner[];
@@ -2580,388 +1492,13 @@ export interface ContextParts {
   readonly pattern?: string | undefined;
   readonly signal: () => AbortSignal;
 }
-export declare const ControllerAlterSyncStateSet: CheckedCommand<
-  {
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterBrokerId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterEpoch: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly invokeTime: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly newSyncStateSetEpoch: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const ControllerApplyBrokerId: CheckedCommand<
-  {
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly appliedBrokerId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly registerCheckCode: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const ControllerElectMaster: CheckedCommand<
-  {
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly designateElect: {
-      kind: Kind<boolean>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly invokeTime: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly incompleteId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly epoch: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly maxOffset: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly minOffset: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly startsLate: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly takeover: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly masterBrokerId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterAddress: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterEpoch: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly syncStateSetEpoch: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const ControllerGetMetadataInfo: CheckedCommand<
-  {},
-  {
-    readonly group: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly controllerLeaderId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly controllerLeaderAddress: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly isLeader: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly peers: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const ControllerGetNextBrokerId: CheckedCommand<
-  {
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nextBrokerId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const ControllerGetReplicaInfo: CheckedCommand<
-  {
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly masterBrokerId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterAddress: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterEpoch: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const ControllerGetSyncStateData: CheckedCommand<{}, {}>;
 export interface ControllerGroup {
   readonly group: string;
   readonly leaderId: string;
   readonly leaderAddress: string;
   readonly peers: ReadonlyMap<string, string>;
 }
-export declare const ControllerMessage: Body<
-  Fielded<{
-    readonly kind: BodyField<'append' | 'appended' | 'pre-vote' | 'pre-voted' | 'recover' | 'state' | 'vote' | 'voted'>;
-    readonly from: DefaultedField<string>;
-    readonly to: DefaultedField<string>;
-    readonly term: DefaultedField<number>;
-    readonly version: DefaultedField<
-      Fielded<{
-        readonly term: DefaultedField<number>;
-        readonly index: DefaultedField<number>;
-      }>
-    >;
-    readonly value: BodyField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly cluster: DefaultedField<string>;
-          readonly replicas: DefaultedField<
-            ReadonlyMap<
-              number,
-              Fielded<{
-                readonly address: DefaultedField<string>;
-                readonly checkCode: DefaultedField<string>;
-              }>
-            >
-          >;
-          readonly nextBrokerId: DefaultedField<number>;
-          readonly masterId: BodyField<number>;
-          readonly masterEpoch: DefaultedField<number>;
-          readonly syncStateSet: DefaultedField<readonly number[]>;
-          readonly syncStateSetEpoch: DefaultedField<number>;
-          readonly confirmOffset: BodyField<number>;
-          readonly eligible: BodyField<readonly number[]>;
-          readonly loneEnd: BodyField<number>;
-        }>
-      >
-    >;
-    readonly nonce: BodyField<number>;
-  }>
->;
-export declare const ControllerRegisterBroker: CheckedCommand<
-  {
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerAddress: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly invokeTime: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterBrokerId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterAddress: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterEpoch: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly syncStateSetEpoch: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const ControllerState: Body<
-  Fielded<{
-    readonly membership: DefaultedField<string>;
-    readonly term: DefaultedField<number>;
-    readonly vote: BodyField<string>;
-    readonly version: DefaultedField<
-      Fielded<{
-        readonly term: DefaultedField<number>;
-        readonly index: DefaultedField<number>;
-      }>
-    >;
-    readonly value: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly cluster: DefaultedField<string>;
-          readonly replicas: DefaultedField<
-            ReadonlyMap<
-              number,
-              Fielded<{
-                readonly address: DefaultedField<string>;
-                readonly checkCode: DefaultedField<string>;
-              }>
-            >
-          >;
-          readonly nextBrokerId: DefaultedField<number>;
-          readonly masterId: BodyField<number>;
-          readonly masterEpoch: DefaultedField<number>;
-          readonly syncStateSet: DefaultedField<readonly number[]>;
-          readonly syncStateSetEpoch: DefaultedField<number>;
-          readonly confirmOffset: BodyField<number>;
-          readonly eligible: BodyField<readonly number[]>;
-          readonly loneEnd: BodyField<number>;
-        }>
-      >
-    >;
-  }>
->;
-export type ControllerState_2 =
+export type ControllerState =
   | {
       readonly role: string;
       readonly problem: string | undefined;
@@ -2976,55 +1513,12 @@ export interface ControllerStatus {
   readonly elections: number;
   readonly sets: readonly ReplicaSetStatus[];
 }
-export interface CopyMark {
-  readonly queueOffset: number;
-  readonly physicalOffset: number;
-}
-export type CrashPolicy = 'nothing' | 'everything' | 'prefix' | 'torn' | 'scattered' | 'extended';
-export declare const CreateTopicListRequestBody: Body<
-  Fielded<{
-    readonly topicConfigList: DefaultedField<
-      readonly Fielded<{
-        attributes: DefaultedField<ReadonlyMap<string, string>>;
-        order: DefaultedField<boolean>;
-        perm: DefaultedField<number>;
-        readQueueNums: DefaultedField<number>;
-        topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-        topicName: DefaultedField<string>;
-        topicSysFlag: DefaultedField<number>;
-        writeQueueNums: DefaultedField<number>;
-      }>[]
-    >;
-  }>
->;
-export type CreateTopicListRequestBody = BodyOf<typeof CreateTopicListRequestBody>;
 export interface Credentials {
   readonly accessKey: string;
   readonly secretKey: string;
   readonly securityToken?: string | undefined;
 }
 export type CredentialsSource = Credentials | (() => Credentials);
-export declare const DLQ_PREFIX = '%DLQ%';
-export type DataOperation =
-  | {
-      readonly kind: 'write';
-      readonly inode: Inode;
-      readonly position: number;
-      readonly bytes: Buffer;
-    }
-  | {
-      readonly kind: 'truncate';
-      readonly inode: Inode;
-      readonly length: number;
-    };
-export declare const DataVersion: Body<
-  Fielded<{
-    readonly counter: DefaultedField<number>;
-    readonly stateVersion: DefaultedField<number>;
-    readonly timestamp: DefaultedField<number>;
-  }>
->;
-export type DataVersion = BodyOf<typeof DataVersion>;
 export interface DatabaseAdapter<Tx> {
   readonly dialect: DatabaseDialect;
   transaction<T>(work: (transaction: Tx) => Promise<T>, options?: DatabaseTransactionOptions): Promise<T>;
@@ -3084,7 +1578,7 @@ export declare function DeadLetterListener<In, Out, Reply>(
 ): TopicMethodDecorator<Out, unknown>;
 export declare function DeadLetterListener(options: DeadLetterListenerOptions | string): MethodDecorator;
 export interface DeadLetterListenerOptions extends Omit<RocketMQListenerOptions, 'topic' | 'selector'> {
-  readonly of?: Setting_2<string>;
+  readonly of?: Setting<string>;
 }
 export interface DeadLetterPage {
   readonly letters: readonly DeadLetter[];
@@ -3159,31 +1653,10 @@ export interface DecisionLog {
   settle(transaction: Logged, ageMs: number): Promise<TransactionState>;
   recentTopics(): Promise<string[]>;
 }
-export declare class DecodeError extends Error {
-  readonly name = 'DecodeError';
-}
-export interface DecodeOptions {
-  readonly decompressMax?: number;
-  readonly checkCrc?: boolean;
-}
 export interface DefaultedField<T> extends BodyField<T> {
   readonly always: true;
   readonly fallback: T;
 }
-export declare const DelayOffsetSerializeWrapper: Body<
-  Fielded<{
-    readonly commitLogEnd: BodyField<number>;
-    readonly dataVersion: BodyField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly offsetTable: DefaultedField<ReadonlyMap<number, number>>;
-  }>
->;
-export type DelayOffsetSerializeWrapper = BodyOf<typeof DelayOffsetSerializeWrapper>;
 export interface DelayOptions {
   readonly delayLevel?: number;
   readonly delayMs?: number;
@@ -3232,145 +1705,7 @@ export interface DelayedMessage {
   readonly dueAt: number;
   readonly level: number | undefined;
 }
-export declare const DeleteExpiredCommitlog: CheckedCommand<{}, {}>;
-export declare const DeleteKvConfig: CheckedCommand<
-  {
-    readonly namespace: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly key: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const DeleteSubscriptionGroupList: CheckedCommand<{}, {}>;
-export declare const DeleteSubscriptiongroup: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly groupName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly cleanOffset: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly removeOffset: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const DeleteTopicInBroker: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const DeleteTopicInBrokerList: CheckedCommand<{}, {}>;
-export declare const DeleteTopicInNamesrv: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export type DeletionEnds = ReadonlyMap<string, number>;
-export type Deliver = (bytes: Buffer, from: number, to: number) => void;
-export interface Delivered {
-  readonly key: string;
-  readonly queueOffsets: readonly number[];
-}
 export type DeliveryEnd =
   | 'returned'
   | 'returned Ack'
@@ -3410,37 +1745,12 @@ export interface DeliveryReport {
 }
 export type Destination<In = unknown, Reply = unknown, Type extends TopicType = Undeclared> = string | TopicRef<In, unknown, Reply, Type>;
 export type Destination_2 = Pick<DispatchRequest, 'topic' | 'queueId' | 'physicalOffset'>;
-export interface DevOptions {
-  readonly host: string;
-  readonly advertisedHost?: string | undefined;
-  readonly allowAnonymous?: boolean | undefined;
-  readonly namesrvPort: number;
-  readonly brokerPort: number;
-  readonly grpcPort?: number | undefined;
-  readonly managementPort?: number | undefined;
-  readonly hosted?: number | undefined;
-  readonly dataDir: string | undefined;
-  readonly json?: boolean | undefined;
-  readonly verbose?: boolean | undefined;
-  readonly startConsole: (
-    namesrvAddr: string,
-    logger: Logger,
-  ) => Promise<{
-    readonly url: string;
-    close(): Promise<void>;
-  }>;
-}
 export interface DialOptions {
   readonly timeoutMs: number;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly tls: TlsClient | undefined;
   readonly tlsHost?: string;
-}
-export interface DiskOperation {
-  readonly index: number;
-  readonly kind: 'create' | 'write' | 'truncate' | 'sync' | 'rename' | 'remove' | 'make-folder' | 'remove-folder' | 'sync-folder';
-  readonly path: string;
 }
 export interface DiskUse {
   readonly commitLog: number;
@@ -3480,10 +1790,6 @@ export interface DrizzleDatabase<Tx, Sql> {
     ) => Promise<T>,
   ): Promise<T>;
 }
-export interface DrizzleSql<Sql> {
-  (texts: TemplateStringsArray, ...values: unknown[]): Sql;
-  param(value: unknown): unknown;
-}
 export interface DroppedMessage {
   readonly messageId: string;
   readonly queue: MessageQueue;
@@ -3495,19 +1801,6 @@ export interface DuplicateReport {
   readonly context: RocketMQContext;
   readonly differs: boolean;
 }
-export declare const ElectMasterResponseBody: Body<
-  Fielded<{
-    readonly brokerMemberGroup: BodyField<
-      Fielded<{
-        readonly brokerAddrs: DefaultedField<ReadonlyMap<number, string>>;
-        readonly brokerName: DefaultedField<string>;
-        readonly cluster: DefaultedField<string>;
-      }>
-    >;
-    readonly syncStateSet: DefaultedField<readonly number[]>;
-  }>
->;
-export type ElectMasterResponseBody = BodyOf<typeof ElectMasterResponseBody>;
 export declare class EmbeddedRocketMQ implements OnApplicationShutdown {
   private constructor();
   static start(options: EmbeddedRocketMQOptions): Promise<EmbeddedRocketMQ>;
@@ -3555,16 +1848,6 @@ export type Encoded =
       readonly body: Buffer;
       readonly properties: Readonly<Record<string, string>>;
     };
-export declare const EndBackup: CheckedCommand<
-  {
-    readonly backupId: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export declare const EndTransaction: CheckedCommand<
   {
     readonly ns: {
@@ -3643,14 +1926,6 @@ export interface Entry {
   readonly size: number;
   readonly tagsCode: number;
 }
-export declare const EpochEntry: Body<
-  Fielded<{
-    readonly endOffset: DefaultedField<number>;
-    readonly epoch: DefaultedField<number>;
-    readonly startOffset: DefaultedField<number>;
-  }>
->;
-export type EpochEntry = BodyOf<typeof EpochEntry>;
 export declare const EpochEntryCache: Body<
   Fielded<{
     readonly brokerId: DefaultedField<number>;
@@ -3669,71 +1944,13 @@ export declare const EpochEntryCache: Body<
 export type EpochEntryCache = BodyOf<typeof EpochEntryCache>;
 export type ErrorClass = (abstract new (...args: never[]) => unknown) | string;
 export type ErrorFamily = 'rejected' | 'protocol' | 'corruption' | 'operation';
-export declare const ExchangeBrokerHaInfo: CheckedCommand<
-  {
-    readonly masterHaAddress: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterFlushOffset: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterAddress: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly masterHaAddress: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterFlushOffset: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterAddress: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
 export interface ExportOptions extends MetadataOptions {
   readonly onWarning?: (text: string) => void;
 }
-export declare const ExportRocksdbConfigToJson: CheckedCommand<
-  {
-    readonly configType: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const ExportedOffset: Body<
-  Fielded<{
-    readonly group: DefaultedField<string>;
-    readonly topic: DefaultedField<string>;
-    readonly queueId: DefaultedField<number>;
-    readonly offset: DefaultedField<number>;
-    readonly lastMessageId: BodyField<string>;
-  }>
->;
-export type ExportedOffset = BodyOf<typeof ExportedOffset>;
 export interface Extent {
   readonly physicalOffset: number;
   readonly size: number;
 }
-export declare const FIRST_RETRY_LEVEL = 3;
-export declare const FROM_GRPC_CLIENT = 'fromGrpcClient';
 export interface FailedDelivery {
   readonly error: Error;
   readonly end: DeliveryEnd;
@@ -3791,19 +2008,6 @@ export type Failure =
       readonly kind: 'dead-letter';
       readonly reason?: string | undefined;
     };
-export declare class FakeClock implements Clock {
-  constructor(startMs?: number);
-  now(): number;
-  monotonic(): number;
-  after(delayMs: number, callback: () => void): Timer;
-  nextTurn(callback: () => void): void;
-  get timerCount(): number;
-  jump(byMs: number): void;
-  skip(ms: number): void;
-  advance(ms: number): Promise<void>;
-  until<T>(work: Promise<T>): Promise<T>;
-  settle(): Promise<void>;
-}
 export type Fate = 'consumed' | 'retry' | 'dead letter';
 export interface Field<T> {
   readonly kind: Kind<T>;
@@ -3818,12 +2022,12 @@ export interface FieldRow {
 }
 export type FieldRows = readonly FieldRow[];
 export type Fielded<F extends BodyFields> = {
-  readonly [K in AlwaysKeys<F>]: ValueOf<F[K]>;
+  readonly [K in AlwaysKeys<F>]: ValueOf_2<F[K]>;
 } & {
-  readonly [K in Exclude<keyof F, AlwaysKeys<F>>]?: ValueOf<F[K]>;
+  readonly [K in Exclude<keyof F, AlwaysKeys<F>>]?: ValueOf_2<F[K]>;
 };
-export type Fields = Readonly<Record<string, Field<any>>>;
-export type Fields_2 = Readonly<Record<string, unknown>>;
+export type Fields = Readonly<Record<string, unknown>>;
+export type Fields_2 = Readonly<Record<string, Field<any>>>;
 export declare class FigureAdmin {
   protected constructor();
   timeSpan(group: string, topic: string, limits?: AdminCallLimits): Promise<readonly QueueTimeSpan[]>;
@@ -3844,16 +2048,6 @@ export declare class FigureAdmin {
     },
     limits?: AdminCallLimits,
   ): Promise<BrokerStatsData | undefined>;
-}
-export declare class FileContent {
-  size: number;
-  get allocated(): number;
-  wholePages(): readonly Buffer[];
-  clone(): FileContent;
-  read(position: number, length: number): Buffer;
-  readInto(target: Uint8Array, position: number): number;
-  write(bytes: Buffer, position: number): void;
-  truncate(length: number): void;
 }
 export interface FileHandle {
   readonly path: string;
@@ -3907,10 +2101,6 @@ export interface Frame extends FrameHeader {
   readonly body: Buffer | undefined;
   readonly serialization: Serialization;
 }
-export declare const FrameFlag: {
-  readonly RESPONSE: 1;
-  readonly ONEWAY: 2;
-};
 export interface FrameHeader {
   readonly code: number;
   readonly language: string | undefined;
@@ -3924,13 +2114,6 @@ export interface FrameLimits {
   readonly frameSizeMax: number;
   readonly headerSizeMax: number;
   readonly extFieldsMax: number;
-}
-export declare class FrameSplitter {
-  limits: FrameLimits;
-  constructor(limits?: FrameLimits, eagerSizeMax?: number);
-  get bufferedSize(): number;
-  push(chunk: Buffer, deliver: (frame: Buffer) => void): void;
-  split(chunk: Buffer, deliver: Deliver): void;
 }
 export interface FrequentEntry extends LogEntry {
   readonly kind: string;
@@ -3953,686 +2136,6 @@ export interface Gauge {
   reset(): void;
 }
 export type GaugeCallback = (result: { observe(value: number, attributes: MeteredAttributes): void }) => Promise<void>;
-export declare const GetAllConsumerOffset: CheckedCommand<{}, {}>;
-export declare const GetAllDelayOffset: CheckedCommand<{}, {}>;
-export declare const GetAllMessageRequestMode: CheckedCommand<{}, {}>;
-export declare const GetAllProducerInfo: CheckedCommand<{}, {}>;
-export declare const GetAllSubscriptiongroupConfig: CheckedCommand<
-  {
-    readonly changesOnly: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly groupSeq: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly dataVersion: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly maxGroupNum: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly changesOnly: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly totalGroupNum: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const GetAllTopicConfig: CheckedCommand<
-  {
-    readonly changesOnly: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topicSeq: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly dataVersion: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly maxTopicNum: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly changesOnly: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly totalTopicNum: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const GetAllTopicListFromNameserver: CheckedCommand<{}, {}>;
-export declare const GetBrokerClusterInfo: CheckedCommand<{}, {}>;
-export declare const GetBrokerConfig: CheckedCommand<
-  {},
-  {
-    readonly version: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  }
->;
-export declare const GetBrokerConsumeStats: CheckedCommand<
-  {
-    readonly isOrder: {
-      kind: Kind<boolean>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly sumByTopic: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetBrokerEpochCache: CheckedCommand<{}, {}>;
-export declare const GetBrokerHaStatus: CheckedCommand<{}, {}>;
-export declare const GetBrokerLiteInfo: CheckedCommand<{}, {}>;
-export declare const GetBrokerLiteInfoResponseBody: Body<
-  Fielded<{
-    readonly cqTableSize: DefaultedField<number>;
-    readonly currentLmqNum: DefaultedField<number>;
-    readonly eventMapSize: DefaultedField<number>;
-    readonly groupMeta: BodyField<ReadonlyMap<string, readonly string[]>>;
-    readonly liteSubscriptionCount: DefaultedField<number>;
-    readonly maxLmqNum: DefaultedField<number>;
-    readonly offsetTableSize: DefaultedField<number>;
-    readonly orderInfoCount: DefaultedField<number>;
-    readonly storeType: BodyField<string>;
-    readonly topicMeta: BodyField<ReadonlyMap<string, number>>;
-  }>
->;
-export type GetBrokerLiteInfoResponseBody = BodyOf<typeof GetBrokerLiteInfoResponseBody>;
-export declare const GetBrokerMemberGroup: CheckedCommand<
-  {
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetBrokerMemberGroupResponseBody: Body<
-  Fielded<{
-    readonly brokerMemberGroup: BodyField<
-      Fielded<{
-        readonly brokerAddrs: DefaultedField<ReadonlyMap<number, string>>;
-        readonly brokerName: DefaultedField<string>;
-        readonly cluster: DefaultedField<string>;
-      }>
-    >;
-  }>
->;
-export type GetBrokerMemberGroupResponseBody = BodyOf<typeof GetBrokerMemberGroupResponseBody>;
-export declare const GetBrokerRuntimeInfo: CheckedCommand<{}, {}>;
-export declare const GetClientConfig: CheckedCommand<{}, {}>;
-export declare const GetColdDataFlowCtrInfo: CheckedCommand<{}, {}>;
-export declare const GetConsumeStats: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topicList: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly withLeases: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetConsumerConnectionList: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetConsumerListByGroup: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetConsumerListByGroupResponseBody: Body<
-  Fielded<{
-    readonly consumerIdList: DefaultedField<readonly string[]>;
-  }>
->;
-export type GetConsumerListByGroupResponseBody = BodyOf<typeof GetConsumerListByGroupResponseBody>;
-export declare const GetConsumerRunningInfo: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly clientId: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly jstackEnable: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetConsumerStatusBody: Body<
-  Fielded<{
-    readonly consumerTable: DefaultedField<ReadonlyMap<string, QueueEntries<number>>>;
-    readonly messageQueueTable: DefaultedField<QueueEntries<number>>;
-  }>
->;
-export type GetConsumerStatusBody = BodyOf<typeof GetConsumerStatusBody>;
-export declare const GetConsumerStatusFromClient: CheckedCommand<
-  {
-    ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    group: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    clientAddr: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetControllerConfig: CheckedCommand<{}, {}>;
-export declare const GetEarliestMsgStoretime: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly timestamp: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly fileReservedTime: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const GetHasUnitSubTopicList: CheckedCommand<{}, {}>;
-export declare const GetHasUnitSubUnunitTopicList: CheckedCommand<{}, {}>;
-export declare const GetKvConfig: CheckedCommand<
-  {
-    readonly namespace: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly key: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly value: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const GetKvlistByNamespace: CheckedCommand<
-  {
-    readonly namespace: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly listsNamespaces: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetLiteClientInfo: CheckedCommand<
-  {
-    readonly parentTopic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly group: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly clientId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly maxCount: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetLiteClientInfoResponseBody: Body<
-  Fielded<{
-    readonly clientId: BodyField<string>;
-    readonly group: BodyField<string>;
-    readonly lastAccessTime: DefaultedField<number>;
-    readonly lastConsumeTime: DefaultedField<number>;
-    readonly liteTopicCount: DefaultedField<number>;
-    readonly liteTopicSet: BodyField<readonly string[]>;
-    readonly parentTopic: BodyField<string>;
-  }>
->;
-export type GetLiteClientInfoResponseBody = BodyOf<typeof GetLiteClientInfoResponseBody>;
-export declare const GetLiteGroupInfo: CheckedCommand<
-  {
-    readonly group: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly liteTopic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topK: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetLiteGroupInfoResponseBody: Body<
-  Fielded<{
-    readonly earliestUnconsumedTimestamp: DefaultedField<number>;
-    readonly group: BodyField<string>;
-    readonly lagCountTopK: BodyField<
-      readonly Fielded<{
-        readonly earliestUnconsumedTimestamp: DefaultedField<number>;
-        readonly lagCount: DefaultedField<number>;
-        readonly liteTopic: BodyField<string>;
-      }>[]
-    >;
-    readonly lagTimestampTopK: BodyField<
-      readonly Fielded<{
-        readonly earliestUnconsumedTimestamp: DefaultedField<number>;
-        readonly lagCount: DefaultedField<number>;
-        readonly liteTopic: BodyField<string>;
-      }>[]
-    >;
-    readonly liteTopic: BodyField<string>;
-    readonly liteTopicOffsetWrapper: BodyField<
-      Fielded<{
-        readonly brokerOffset: DefaultedField<number>;
-        readonly consumerOffset: DefaultedField<number>;
-        readonly doneCount: BodyField<number>;
-        readonly lastTimestamp: DefaultedField<number>;
-        readonly leaseCount: BodyField<number>;
-        readonly leases: BodyField<
-          readonly Fielded<{
-            readonly queueOffset: DefaultedField<number>;
-            readonly untilMs: DefaultedField<number>;
-          }>[]
-        >;
-        readonly pullOffset: DefaultedField<number>;
-      }>
-    >;
-    readonly parentTopic: BodyField<string>;
-    readonly totalLagCount: DefaultedField<number>;
-  }>
->;
-export type GetLiteGroupInfoResponseBody = BodyOf<typeof GetLiteGroupInfoResponseBody>;
-export declare const GetLiteTopicInfo: CheckedCommand<
-  {
-    readonly parentTopic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly liteTopic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetLiteTopicInfoResponseBody: Body<
-  Fielded<{
-    readonly liteTopic: BodyField<string>;
-    readonly parentTopic: BodyField<string>;
-    readonly shardingToBroker: DefaultedField<boolean>;
-    readonly subscriber: BodyField<
-      readonly Fielded<{
-        readonly clientId: DefaultedField<string>;
-        readonly group: DefaultedField<string>;
-      }>[]
-    >;
-    readonly topicOffset: BodyField<
-      Fielded<{
-        readonly lastUpdateTimestamp: DefaultedField<number>;
-        readonly maxOffset: DefaultedField<number>;
-        readonly minOffset: DefaultedField<number>;
-      }>
-    >;
-  }>
->;
-export type GetLiteTopicInfoResponseBody = BodyOf<typeof GetLiteTopicInfoResponseBody>;
-export declare const GetMaxOffset: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly committed: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly offset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  }
->;
-export declare const GetMinOffset: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly offset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  }
->;
-export declare const GetNamesrvConfig: CheckedCommand<{}, {}>;
 export interface GetOutcome {
   readonly status: GetStatus;
   readonly nextBeginOffset: number;
@@ -4643,56 +2146,6 @@ export interface GetOutcome {
   readonly sizeTotal: number;
   readonly release?: () => void;
 }
-export declare const GetParentTopicInfo: CheckedCommand<
-  {
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetParentTopicInfoResponseBody: Body<
-  Fielded<{
-    readonly groups: BodyField<readonly string[]>;
-    readonly liteTopicCount: DefaultedField<number>;
-    readonly lmqNum: DefaultedField<number>;
-    readonly topic: BodyField<string>;
-    readonly ttl: DefaultedField<number>;
-  }>
->;
-export type GetParentTopicInfoResponseBody = BodyOf<typeof GetParentTopicInfoResponseBody>;
-export declare const GetProducerConnectionList: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly producerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export interface GetRequest {
   readonly topic: string;
   readonly queueId: number;
@@ -4703,46 +2156,6 @@ export interface GetRequest {
   readonly matchesProperties?: PropertyFilter;
   readonly isInternal?: boolean;
 }
-export declare const GetRouteinfoByTopic: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly acceptStandardJsonOnly: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export type GetStatus =
   | 'found'
   | 'no-matched-message'
@@ -4753,128 +2166,6 @@ export type GetStatus =
   | 'offset-overflow-one'
   | 'offset-overflow-badly'
   | 'offset-too-small';
-export declare const GetSubscriptiongroupConfig: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly group: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetSystemTopicListFromBroker: CheckedCommand<{}, {}>;
-export declare const GetSystemTopicListFromNs: CheckedCommand<{}, {}>;
-export declare const GetTimerCheckPoint: CheckedCommand<{}, {}>;
-export declare const GetTimerMetrics: CheckedCommand<{}, {}>;
-export declare const GetTopicConfig: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetTopicConfigList: CheckedCommand<{}, {}>;
-export declare const GetTopicNameList: CheckedCommand<{}, {}>;
-export declare const GetTopicStatsInfo: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly withClosedQueues: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetTopicsByCluster: CheckedCommand<
-  {
-    readonly cluster: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const GetUnitTopicList: CheckedCommand<{}, {}>;
 export declare class GroupAdmin {
   protected constructor();
   createOrUpdate(
@@ -4934,65 +2225,6 @@ export declare class GroupAdmin {
   retryLag(group: string, topic: string, limits?: AdminCallLimits): Promise<number>;
   idleCount(group: string, topic: string, address: string, limits?: AdminCallLimits): Promise<number>;
 }
-export declare const GroupChanges: Body<
-  Fielded<{
-    readonly changed: DefaultedField<readonly string[]>;
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly forbiddenTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<string, number>>>;
-    readonly subscriptionGroupTable: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-          readonly brokerId: DefaultedField<number>;
-          readonly consumeBroadcastEnable: DefaultedField<boolean>;
-          readonly consumeEnable: DefaultedField<boolean>;
-          readonly consumeFromMinEnable: DefaultedField<boolean>;
-          readonly consumeMessageOrderly: DefaultedField<boolean>;
-          readonly consumeTimeoutMinute: DefaultedField<number>;
-          readonly groupName: DefaultedField<string>;
-          readonly groupRetryPolicy: DefaultedField<
-            Fielded<{
-              readonly customizedRetryPolicy: BodyField<
-                Fielded<{
-                  readonly next: DefaultedField<readonly number[]>;
-                }>
-              >;
-              readonly exponentialRetryPolicy: BodyField<
-                Fielded<{
-                  readonly initial: DefaultedField<number>;
-                  readonly max: DefaultedField<number>;
-                  readonly multiplier: DefaultedField<number>;
-                }>
-              >;
-              readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
-            }>
-          >;
-          readonly groupSysFlag: DefaultedField<number>;
-          readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
-          readonly retryMaxTimes: DefaultedField<number>;
-          readonly retryQueueNums: DefaultedField<number>;
-          readonly subscriptionDataSet: BodyField<
-            readonly Fielded<{
-              readonly expression: DefaultedField<string>;
-              readonly expressionType: DefaultedField<string>;
-              readonly topic: DefaultedField<string>;
-              readonly version: DefaultedField<number>;
-            }>[]
-          >;
-          readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>
->;
-export type GroupChanges = BodyOf<typeof GroupChanges>;
 export interface GroupConfigs {
   config(
     group: string,
@@ -5008,14 +2240,6 @@ export interface GroupConsumer extends AdministeredConsumer {
   rebalance(): void;
   shutdown(deadlineMs?: number): Promise<void>;
 }
-export declare const GroupForbidden: Body<
-  Fielded<{
-    readonly group: DefaultedField<string>;
-    readonly readable: BodyField<boolean>;
-    readonly topic: DefaultedField<string>;
-  }>
->;
-export type GroupForbidden = BodyOf<typeof GroupForbidden>;
 export interface GroupLag {
   readonly group: string;
   readonly lag: number;
@@ -5032,12 +2256,6 @@ export declare class GroupLimits {
   expire(): boolean;
   hasRetries(address: string): Promise<boolean>;
 }
-export declare const GroupList: Body<
-  Fielded<{
-    readonly groupList: DefaultedField<readonly string[]>;
-  }>
->;
-export type GroupList = BodyOf<typeof GroupList>;
 export interface GroupMember extends ConnectedClient {
   readonly report: MemberReport | undefined;
   readonly isUnresponsive?: true;
@@ -5063,12 +2281,12 @@ export interface GroupOffsets {
 }
 export interface GroupOptions {
   readonly consumeFrom?: ConsumeFrom;
-  readonly loadBalancing?: Setting_2<LoadBalancing>;
-  readonly invisibleTimeMs?: Setting_2<number>;
-  readonly orderBy?: Setting_2<'queue' | 'key'>;
+  readonly loadBalancing?: Setting<LoadBalancing>;
+  readonly invisibleTimeMs?: Setting<number>;
+  readonly orderBy?: Setting<'queue' | 'key'>;
   readonly broadcasting?: boolean;
-  readonly maxReconsumeTimes?: Setting_2<number>;
-  readonly consumeTimeoutMs?: Setting_2<number>;
+  readonly maxReconsumeTimes?: Setting<number>;
+  readonly consumeTimeoutMs?: Setting<number>;
   readonly consumer?: ConsumerTuning;
 }
 export declare class GroupPeers {
@@ -5097,25 +2315,6 @@ export interface GroupQueue {
   readonly group: string;
   readonly queue: MessageQueue;
 }
-export declare const GroupRetryPolicy: Body<
-  Fielded<{
-    readonly customizedRetryPolicy: BodyField<
-      Fielded<{
-        readonly next: DefaultedField<readonly number[]>;
-      }>
-    >;
-    readonly exponentialRetryPolicy: BodyField<
-      Fielded<{
-        readonly initial: DefaultedField<number>;
-        readonly max: DefaultedField<number>;
-        readonly multiplier: DefaultedField<number>;
-      }>
-    >;
-    readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
-  }>
->;
-export type GroupRetryPolicy = BodyOf<typeof GroupRetryPolicy>;
-export type GroupRetryPolicyType = (typeof groupRetryPolicyTypes)[number];
 export declare class GroupRunner {
   readonly group: string;
   constructor(group: string, connection: RocketMQConnection, endpoints: readonly ListenerEndpoint[]);
@@ -5163,7 +2362,6 @@ export interface GroupView {
 }
 export type GrpcSettings = SettingsOf<typeof grpcSettings>;
 export type Guard = CanActivate | Type<CanActivate>;
-export declare const HANDOVER_REMARK = 'the master is handing over to another replica';
 export declare const HARuntimeInfo: Body<
   Fielded<{
     readonly haClientRuntimeInfo: DefaultedField<
@@ -5207,22 +2405,11 @@ export declare class HandlerTimeoutError extends Error {
   readonly name = 'HandlerTimeoutError';
   constructor(name: string, timeoutMs: number);
 }
-export declare class HeaderMemory {
-  readonly texts: HeaderTexts;
-  readonly stencils: HeaderStencils;
-  readonly marks: Marks;
-}
-export type HeaderOf<F extends Fields> = {
-  readonly [K in Exclude<keyof F, OptionalKeys<F>>]: ValueOf_2<F[K]>;
+export type HeaderOf<F extends Fields_2> = {
+  readonly [K in Exclude<keyof F, OptionalKeys<F>>]: ValueOf<F[K]>;
 } & {
-  readonly [K in OptionalKeys<F>]?: ValueOf_2<F[K]>;
+  readonly [K in OptionalKeys<F>]?: ValueOf<F[K]>;
 };
-export declare class HeaderStencils {
-  find(bytes: Buffer, from: number, to: number, texts: HeaderTexts): FrameHeader | undefined;
-  wordsOf(bytes: Buffer): Words;
-  endChunk(): void;
-  learn(header: Buffer, read: ReadHeader, texts: HeaderTexts): void;
-}
 export declare class HeaderTexts {
   plain(bytes: Buffer, from: number, to: number): string;
   escaped(bytes: Buffer, from: number, to: number): string;
@@ -5235,42 +2422,6 @@ export interface HealthEnvironment {
   readonly throwsWhenDown?: () => boolean;
   readonly embedded?: EmbeddedServers | undefined;
 }
-export declare const HeartBeat: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly IS_SUPPORT_HEART_BEAT_V2: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly IS_SUB_CHANGE: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
 export declare const HeartbeatData: Body<
   Fielded<{
     readonly clientID: DefaultedField<string>;
@@ -5314,14 +2465,6 @@ export type HeartbeatData = BodyOf<typeof HeartbeatData>;
 export interface HostAddress {
   readonly ip: Buffer;
   readonly port: number;
-}
-export declare class HttpEndpoint {
-  readonly origin: string;
-  readonly replies: [status: number, body: string][];
-  readonly asked: string[];
-  private constructor();
-  static listen(): Promise<HttpEndpoint>;
-  close(): Promise<void>;
 }
 export interface IdempotencyEntry {
   readonly group: string;
@@ -5395,17 +2538,6 @@ export declare const InjectRocketMQDeadLetters: (connection?: string) => Paramet
 export declare const InjectRocketMQRegistry: (connection?: string) => ParameterDecorator & PropertyDecorator;
 export declare const InjectRocketMQServer: (connection?: string) => ParameterDecorator & PropertyDecorator;
 export declare const InjectRocketMQTemplate: (connection?: string) => ParameterDecorator & PropertyDecorator;
-export interface Inode {
-  current: FileContent;
-  durable: FileContent;
-  lockedBy: object | undefined;
-  modifiedMs: number;
-}
-export interface InspectOptions {
-  readonly physicalOffset?: number;
-  readonly checkCrc?: boolean;
-  readonly sizeMax?: number;
-}
 export declare class InspectedRecord implements MessageExt {
   readonly position: number;
   readonly size: number;
@@ -5443,34 +2575,12 @@ export declare class InspectedRecord implements MessageExt {
   };
   shareTextsWith(other: InspectedRecord): void;
 }
-export type Inspection =
-  | InspectedRecord
-  | {
-      readonly kind: 'blank';
-      readonly size: number;
-    }
-  | {
-      readonly kind: 'end';
-    }
-  | {
-      readonly kind: 'partial';
-      readonly size: number;
-    }
-  | {
-      readonly kind: 'damaged';
-      readonly reason: string;
-    };
 export interface InstrumentSettings {
   readonly description: string;
   readonly unit: string;
   readonly advice?: {
     readonly explicitBucketBoundaries: number[];
   };
-}
-export interface IntTraits extends SettingTraits {
-  readonly min?: number;
-  readonly max?: number;
-  readonly correct?: (value: number) => number;
 }
 export type Intercept = NonNullable<EmbeddedRocketMQOptions['intercept']>;
 export declare class InvalidInput extends OperationFailed {
@@ -5482,111 +2592,6 @@ export declare class InvalidInput extends OperationFailed {
 export interface InvisibleTimeOption {
   readonly invisibleTimeMs?: number;
 }
-export declare const InvokeBrokerToGetConsumerStatus: CheckedCommand<
-  {
-    ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    group: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    clientAddr: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const InvokeBrokerToResetOffset: CheckedCommand<
-  {
-    ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    group: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    offset: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    timestamp: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    isForce: {
-      kind: Kind<boolean>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export declare class IsolatedCalls {
   lastAttempt: Promise<unknown> | undefined;
   share<T>(call: Promise<T>): Promise<T>;
@@ -5604,7 +2609,7 @@ export interface JsonLimits {
 }
 export declare class JsonObject {
   readonly entries: ReadonlyMap<JsonKey, JsonValue>;
-  constructor(entries?: ReadonlyMap<JsonKey, JsonValue>);
+  constructor();
   get(name: string): JsonValue | undefined;
 }
 export interface JsonStyle {
@@ -5629,18 +2634,6 @@ export declare class JsonWriter {
   take(): Buffer;
   finish(): string;
 }
-export declare const KVConfigSerializeWrapper: Body<
-  Fielded<{
-    readonly configTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<string, string>>>;
-  }>
->;
-export type KVConfigSerializeWrapper = BodyOf<typeof KVConfigSerializeWrapper>;
-export declare const KVTable: Body<
-  Fielded<{
-    readonly table: DefaultedField<ReadonlyMap<string, string>>;
-  }>
->;
-export type KVTable = BodyOf<typeof KVTable>;
 export interface KeyMove {
   readonly topic: string;
   readonly warning: string;
@@ -5665,11 +2658,6 @@ export interface KeyQuery_2 {
   readonly endMs: number;
   readonly isVisible?: ((record: Buffer) => boolean) | undefined;
 }
-export interface Keys {
-  readonly accessKey: string;
-  readonly secretKey: string;
-  readonly securityToken?: string | undefined;
-}
 export interface Kind<T> {
   parse(text: string, field: string): T;
   print(value: T): string;
@@ -5682,11 +2670,6 @@ export interface KnownProperty {
   readonly index: number;
 }
 export declare const KnownProperty: Readonly<Record<(typeof known)[number][0], KnownProperty>>;
-export declare const LMQ_PREFIX = '%LMQ%';
-export declare const LOST_LINES_METRIC: {
-  readonly name: 'rocketmq_log_lost_lines_total';
-  readonly help: 'Log lines that could not be written.';
-};
 export interface Labelled {
   readonly tags: string | undefined;
   readonly keys: string | undefined;
@@ -5842,19 +2825,16 @@ export interface Listener extends Endpoint {
 }
 export type ListenerClass<Out> = new (...parts: never[]) => AnyListener<Out, any>;
 export interface ListenerConfiguration extends GroupOptions {
-  readonly topic?: Setting_2<string | readonly string[]>;
-  readonly group?: Setting_2<string>;
+  readonly topic?: Setting<string | readonly string[]>;
+  readonly group?: Setting<string>;
   readonly selector?: ListenerSelector;
-  readonly concurrency?: Setting_2<number>;
-  readonly rateLimit?: Setting_2<RateLimit>;
+  readonly concurrency?: Setting<number>;
+  readonly rateLimit?: Setting<RateLimit>;
   readonly batch?: BatchOptions;
   readonly codec?: Codec;
   readonly retry?: RetryPolicy;
-  readonly handlerTimeoutMs?: Setting_2<number>;
-  readonly autoStart?: Setting_2<boolean>;
-}
-export declare class ListenerConfigurationError extends Error {
-  readonly name = 'ListenerConfigurationError';
+  readonly handlerTimeoutMs?: Setting<number>;
+  readonly autoStart?: Setting<boolean>;
 }
 export declare class ListenerConflictError extends Error {
   readonly name = 'ListenerConflictError';
@@ -5864,12 +2844,12 @@ export interface ListenerEndpoint {
   readonly patternHandler?: string | undefined;
   readonly hasUnscopedKeys?: boolean;
   readonly prepare?: (all?: readonly ListenerEndpoint[]) => Promise<void>;
-  readonly handleOne: (message: ReceivedMessage, call: EndpointCall, redelivery?: RedeliveryRule) => Promise<ConsumeResult_2>;
+  readonly handleOne: (message: ReceivedMessage, call: EndpointCall, redelivery?: RedeliveryRule) => Promise<ConsumeResult>;
   readonly handle: (
     messages: readonly [ReceivedMessage, ...ReceivedMessage[]],
     call: EndpointCall,
     redelivery?: RedeliveryRule,
-  ) => Promise<readonly ConsumeResult_2[]>;
+  ) => Promise<readonly ConsumeResult[]>;
 }
 export interface ListenerInfo {
   readonly id: string;
@@ -5902,14 +2882,14 @@ export interface ListenerProblem {
   readonly cause: string;
   readonly remedy: string;
 }
-export type ListenerResult = void | ConsumeResult_2;
+export type ListenerResult = void | ConsumeResult;
 export type ListenerSelector =
   | {
-      readonly tag: Setting_2<string>;
+      readonly tag: Setting<string>;
       readonly sql?: never;
     }
   | {
-      readonly sql: Setting_2<string>;
+      readonly sql: Setting<string>;
       readonly tag?: never;
     };
 export interface ListenerSettings extends Resolved<Omit<ListenerConfiguration, 'topic' | 'group' | 'selector'>> {
@@ -5995,7 +2975,7 @@ export declare class LitePullConsumer implements AsyncIterable<ReceivedMessage>,
 }
 export interface LitePullConsumerOptions extends Pick<BroadcastOptions, 'messageModel' | 'localOffsetStoreDir'> {
   readonly group: string;
-  readonly consumeFromWhere?: ConsumeFromWhere_2;
+  readonly consumeFromWhere?: ConsumeFromWhere;
   readonly consumeTimestamp?: number;
   readonly allocateMessageQueueStrategy?: AllocateStrategy;
   readonly pullBatchSize?: number;
@@ -6191,82 +3171,6 @@ export declare const LitePullMessage: CheckedCommand<
 export interface LitePullSettings extends Readonly<Required<Omit<LitePullConsumerOptions, 'consumeTimestamp'>>> {
   readonly consumeTimestamp: number | undefined;
 }
-export type LiteSubscription = BodyOf<typeof LiteSubscriptionDTO>;
-export declare const LiteSubscriptionCtl: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const LiteSubscriptionCtlRequestBody: Body<
-  Fielded<{
-    readonly subscriptionSet: DefaultedField<
-      readonly Fielded<{
-        readonly action: BodyField<'COMPLETE_ADD' | 'COMPLETE_REMOVE' | 'PARTIAL_ADD' | 'PARTIAL_REMOVE'>;
-        readonly clientId: DefaultedField<string>;
-        readonly group: DefaultedField<string>;
-        readonly liteTopicSet: BodyField<readonly string[]>;
-        readonly offsetOption: BodyField<
-          Fielded<{
-            readonly type: BodyField<'OFFSET' | 'POLICY' | 'TAIL_N' | 'TIMESTAMP'>;
-            readonly value: DefaultedField<number>;
-          }>
-        >;
-        readonly topic: DefaultedField<string>;
-        readonly version: DefaultedField<number>;
-      }>[]
-    >;
-  }>
->;
-export type LiteSubscriptionCtlRequestBody = BodyOf<typeof LiteSubscriptionCtlRequestBody>;
-export declare const LiteSubscriptionDTO: Body<
-  Fielded<{
-    readonly action: BodyField<'COMPLETE_ADD' | 'COMPLETE_REMOVE' | 'PARTIAL_ADD' | 'PARTIAL_REMOVE'>;
-    readonly clientId: DefaultedField<string>;
-    readonly group: DefaultedField<string>;
-    readonly liteTopicSet: BodyField<readonly string[]>;
-    readonly offsetOption: BodyField<
-      Fielded<{
-        readonly type: BodyField<'OFFSET' | 'POLICY' | 'TAIL_N' | 'TIMESTAMP'>;
-        readonly value: DefaultedField<number>;
-      }>
-    >;
-    readonly topic: DefaultedField<string>;
-    readonly version: DefaultedField<number>;
-  }>
->;
-export declare const LmqConsumerOffset: Body<
-  Fielded<{
-    readonly dataVersion: BodyField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly lmqOffsetTable: DefaultedField<ReadonlyMap<string, number>>;
-  }>
->;
-export type LmqConsumerOffset = BodyOf<typeof LmqConsumerOffset>;
 export type LoadBalancing = 'queue' | 'message';
 export interface LocalTransaction {
   readonly transactionId: string;
@@ -6279,48 +3183,6 @@ export interface Lock {
   isCopied: boolean;
   peerId?: number;
 }
-export declare const LockBatchMq: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const LockBatchRequestBody: Body<
-  Fielded<{
-    clientId: DefaultedField<string>;
-    consumerGroup: DefaultedField<string>;
-    masterEpoch: BodyField<number>;
-    mqSet: DefaultedField<readonly MessageQueue[]>;
-    onlyThisBroker: DefaultedField<boolean>;
-  }>
->;
-export type LockBatchRequestBody = BodyOf<typeof LockBatchRequestBody>;
-export declare const LockBatchResponseBody: Body<
-  Fielded<{
-    readonly holder: BodyField<string>;
-    readonly lockOKMQSet: DefaultedField<readonly MessageQueue[]>;
-  }>
->;
-export type LockBatchResponseBody = BodyOf<typeof LockBatchResponseBody>;
 export interface LockCopies {
   readonly waitMs: number;
   locked(owner: LockOwner, queues: readonly MessageQueue[]): Promise<MessageQueue[]>;
@@ -6345,19 +3207,11 @@ export interface LogEntry {
   readonly context: string;
   readonly level: LogLevel_2;
   readonly text: string;
-  readonly fields: Fields_2;
+  readonly fields: Fields;
 }
 export type LogFormat = 'nest' | 'pino' | 'winston';
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 export type LogLevel_2 = 'debug' | 'log' | 'warn' | 'error';
-export type LogLine = Readonly<Record<string, unknown>> & {
-  readonly level: string;
-  readonly msg: string;
-};
-export interface LogSettings {
-  readonly logLevel: string;
-  readonly logFormat: string;
-}
 export declare class LogSnapshot {
   readonly start: number;
   readonly end: number;
@@ -6365,10 +3219,6 @@ export declare class LogSnapshot {
   protected constructor();
   read(from: number, sizeMax: number): Promise<Buffer>;
   release(): void;
-}
-export interface LogStream {
-  write(text: string, done?: (error?: Error | null) => void): unknown;
-  readonly writableLength?: number;
 }
 export interface Logged {
   readonly id: string;
@@ -6406,19 +3256,6 @@ export interface Logger {
       }
     | undefined;
 }
-export declare const LogicQueueMappingItem: Body<
-  Fielded<{
-    readonly bname: BodyField<string>;
-    readonly endOffset: DefaultedField<number>;
-    readonly gen: DefaultedField<number>;
-    readonly logicOffset: DefaultedField<number>;
-    readonly queueId: DefaultedField<number>;
-    readonly startOffset: DefaultedField<number>;
-    readonly timeOfEnd: DefaultedField<number>;
-    readonly timeOfStart: DefaultedField<number>;
-  }>
->;
-export type LogicQueueMappingItem = BodyOf<typeof LogicQueueMappingItem>;
 export interface Login {
   readonly username: string;
   readonly password: string;
@@ -6443,10 +3280,6 @@ export interface LoopOptions {
 export declare class LoopbackGuard implements CanActivate {
   canActivate(context: ExecutionContext): boolean;
 }
-export declare const MAGIC_BLANK: number;
-export declare const MAGIC_V1: number;
-export declare const MAGIC_V2: number;
-export declare const MASTER_ID = 0;
 export interface MachineRooms {
   brokerRoom(queue: MessageQueue): string;
   consumerRoom(clientId: string): string;
@@ -6462,12 +3295,6 @@ export interface ManagementOptions {
   readonly logger: Logger;
   readonly mayRead?: MayRead | undefined;
   readonly certificate?: ReturnType<typeof managementCertificate>;
-}
-export interface ManagementSettings {
-  readonly managementAddress: string;
-  readonly managementPort: number;
-  readonly allowAnonymous: boolean;
-  readonly authenticationEnabled?: boolean;
 }
 export declare class Marks {
   constructor(numbers?: number[], end?: number);
@@ -6511,10 +3338,6 @@ export interface MasterLinkParts extends LinkParts {
   readonly retryRegistration: () => void;
 }
 export type MayRead = (login: { readonly username: string; readonly password: string; readonly address: string }) => boolean;
-export interface Measured {
-  readonly connection: RocketMQConnection;
-  readonly registry: RocketMQListenerRegistry;
-}
 export declare class MemberAdmin {
   protected constructor();
   ofGroup(
@@ -6545,7 +3368,7 @@ export interface MemberSubscription {
 }
 export declare class MemberSubscriptions {
   readonly text: string;
-  constructor(subscriptions: readonly SubscriptionData[]);
+  protected constructor();
   get topics(): string[];
   has(topic: string): boolean;
   selects(message: MessageExt): boolean;
@@ -6568,48 +3391,6 @@ export interface Membership {
   join(): Promise<void>;
   leave(): Promise<void>;
 }
-export declare class MemoryFileSystem implements FileSystem {
-  fault: ((operation: DiskOperation) => string | undefined) | undefined;
-  openFault: ((path: string) => string | undefined) | undefined;
-  readFault: ((path: string) => string | undefined) | undefined;
-  latency: () => Promise<void>;
-  space: {
-    total: number;
-    free: number;
-  };
-  constructor(system?: string);
-  folderOf(path: string): string;
-  get operationCount(): number;
-  halt(): void;
-  get isHalted(): boolean;
-  holdSyncs(): () => void;
-  crash(policy: CrashPolicy, random: Random): MemoryFileSystem;
-  picture(policy: CrashPolicy, random: Random): MemoryFileSystem;
-  restart(): MemoryFileSystem;
-  digest(isWanted?: (path: string) => boolean): string;
-  openSync(given: string, mode: 'read' | 'write' | 'create'): FileHandle;
-  existsSync(given: string): boolean;
-  statSync(given: string): FileStatus | undefined;
-  listSync(given: string): string[];
-  makeFolderSync(given: string): void;
-  readFileSync(given: string): Buffer | undefined;
-  renameSync(source: string, target: string): void;
-  removeSync(given: string): void;
-  remove(path: string): Promise<void>;
-  removeFolderSync(given: string): void;
-  syncFolderSync(given: string): void;
-  syncFolder(folder: string): Promise<void>;
-  spaceSync(): {
-    total: number;
-    free: number;
-  };
-  note(kind: DiskOperation['kind'], path: string): void;
-  alive(): void;
-  change(operation: DataOperation): void;
-  write(path: string, inode: Inode, bytes: Uint8Array, position: number): void;
-  sync(path: string, inode: Inode): Promise<void>;
-  syncSync(path: string, inode: Inode): void;
-}
 export interface MemoryIdempotencyOptions {
   readonly entriesMax?: number;
   readonly clock?: Clock;
@@ -6620,30 +3401,7 @@ export declare class MemoryIdempotencyStore implements IdempotencyStore {
   run({ group, key, ttlMs, fingerprint }: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult>;
   fingerprintOf({ group, key, ttlMs, fingerprint }: IdempotencyEntry): Promise<string | undefined>;
 }
-export declare class MemoryStream implements ByteStream {
-  readonly local: HostAddress;
-  readonly remote: HostAddress;
-  readonly isEncrypted = false;
-  peer: MemoryStream;
-  constructor(clock: Clock, local: HostAddress, remote: HostAddress);
-  get pendingSize(): number;
-  get isPaused(): boolean;
-  get isClosed(): boolean;
-  attach(listener: StreamListener): void;
-  write(buffers: readonly Buffer[], written?: () => void): void;
-  pause(): void;
-  resume(): void;
-  end(): void;
-  destroy(): void;
-  clog(): void;
-  unclog(): void;
-}
-export interface Message {
-  readonly topic: string;
-  readonly body: Buffer;
-  readonly flag?: number;
-  readonly properties: ReadonlyMap<string, string>;
-}
+export declare const Message: () => ParameterDecorator;
 export type MessageAddress = Pick<ReceivedMessage, 'topic' | 'tags' | 'queue'>;
 export declare class MessageAdmin {
   protected constructor();
@@ -6745,8 +3503,7 @@ export interface MessageKind_2 {
   readonly sysFlag?: number;
 }
 export type MessageListener = (message: ReceivedMessage, context: ConsumeContext) => ListenerResult | Promise<ListenerResult>;
-export type MessageModel = (typeof messageModels)[number];
-export type MessageModel_2 = 'CLUSTERING' | 'BROADCASTING';
+export type MessageModel = 'CLUSTERING' | 'BROADCASTING';
 export interface MessageOptions extends DelayOptions {
   readonly keys?: string | readonly string[];
   readonly tag?: string;
@@ -6774,34 +3531,7 @@ export interface MessageQueue {
   readonly brokerName: string;
   readonly queueId: number;
 }
-export type MessageQueueAssignment = BodyOf<typeof MessageQueueAssignment_2>;
-export declare const MessageQueueAssignment_2: Body<
-  Fielded<{
-    readonly attachments: BodyField<ReadonlyMap<string, string>>;
-    readonly messageQueue: BodyField<MessageQueue>;
-    readonly mode: DefaultedField<'POP' | 'PULL'>;
-  }>
->;
 export type MessageRequestMode = (typeof messageRequestModes)[number];
-export declare const MessageRequestModeSerializeWrapper: Body<
-  Fielded<{
-    readonly messageRequestModeMap: DefaultedField<
-      ReadonlyMap<
-        string,
-        ReadonlyMap<
-          string,
-          Fielded<{
-            readonly consumerGroup: DefaultedField<string>;
-            readonly mode: DefaultedField<'POP' | 'PULL'>;
-            readonly popShareQueueNum: DefaultedField<number>;
-            readonly topic: DefaultedField<string>;
-          }>
-        >
-      >
-    >;
-  }>
->;
-export type MessageRequestModeSerializeWrapper = BodyOf<typeof MessageRequestModeSerializeWrapper>;
 export interface MessageSelector {
   readonly type: 'TAG' | 'SQL92';
   readonly expression: string;
@@ -6818,7 +3548,7 @@ export declare class MessageStore {
   appendBatch(draft: BatchDraft<Properties>): Promise<AppendOutcome>;
   get replicaProblem(): string | undefined;
   appendMarker(tables: readonly string[], deletedTopic?: string): Promise<AppendOutcome>;
-  rawAppender(listener?: TopicListener_2): RawAppender;
+  rawAppender(listener?: TopicListener): RawAppender;
   mayStartQueue(start: QueueStart): boolean;
   startQueues(starts: readonly QueueStart[], logStart: number): Promise<void>;
   get writeProblem(): string | undefined;
@@ -6884,7 +3614,6 @@ export declare const MessageTopic: () => ParameterDecorator;
 export type MessageTrace = TraceRecord & {
   readonly clientHost: string;
 };
-export declare const Message_2: () => ParameterDecorator;
 export declare const Messages: () => ParameterDecorator;
 export declare class MetadataAdmin {
   protected constructor();
@@ -7046,15 +3775,6 @@ export interface Metric_2<Registry> {
   readonly labelNames: string[];
   readonly registers?: Registry[];
 }
-export interface Metric_3 {
-  readonly name: string;
-  readonly help: string;
-  readonly type: 'counter' | 'gauge';
-  readonly samples: readonly {
-    readonly labels: ReadonlyMap<string, string>;
-    readonly value: number;
-  }[];
-}
 export interface MetricsApi {
   readonly metrics: {
     getMeter(name: string): MetricsMeter;
@@ -7066,15 +3786,6 @@ export interface MetricsMeter {
   createHistogram(name: string, settings: InstrumentSettings): MetricHistogram;
   createObservableGauge(name: string, settings: InstrumentSettings): MetricGauge;
 }
-export interface MigratedUser {
-  readonly username: string;
-  readonly password: string;
-  readonly userType: 'Super' | 'Normal';
-  readonly policies: readonly {
-    readonly policyType: 'Custom' | 'Default';
-    readonly entries: readonly PolicyEntry[];
-  }[];
-}
 export interface MissingMessage {
   readonly messageId: string;
   readonly keys: readonly string[];
@@ -7082,13 +3793,6 @@ export interface MissingMessage {
   readonly tag: string | undefined;
   readonly storedAt: Date;
   readonly listener: string;
-}
-export declare class MissingTopicsError extends Error {
-  readonly topics: readonly string[];
-  readonly groups: readonly string[];
-  readonly name = 'MissingTopicsError';
-  readonly [missingTopics] = true;
-  constructor(topics: readonly string[], connection: string, groups?: readonly string[]);
 }
 export type ModuleOptions = RocketMQDatabaseOptions<DatabaseAdapter<unknown> | MongoAdapter>;
 export interface ModuleRehearsalOptions<Result = unknown>
@@ -7099,7 +3803,7 @@ export interface MongoAdapter {
 export interface MonitoredServer {
   health(): Health;
   readiness(): Health;
-  controllerStatus(): ControllerState_2;
+  controllerStatus(): ControllerState;
   metrics(): Promise<readonly Metric[] | undefined>;
 }
 export interface Mount {
@@ -7130,8 +3834,6 @@ export declare const NAMES: readonly [
   'other-transports',
   'unchecked-payload',
 ];
-export declare const NAME_END = '\u0001';
-export declare const NOT_READY_REMARK = 'name server not ready';
 export declare class NameServer {
   constructor(options: NameServerOptions);
   get address(): string;
@@ -7255,102 +3957,6 @@ export interface NodeRedisClient {
     },
   ): Promise<unknown>;
 }
-export declare const Notification: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly pollTime: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly bornTime: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly order: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly attemptId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly expType: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly exp: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly isLiteConsumer: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly clientId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly hasMsg: {
-      kind: Kind<boolean>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly pollingFull: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
 export declare const NotifyBrokerRoleChanged: CheckedCommand<
   {
     readonly masterAddress: {
@@ -7376,109 +3982,6 @@ export declare const NotifyBrokerRoleChanged: CheckedCommand<
   },
   {}
 >;
-export declare const NotifyConsumerIdsChanged: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const NotifyMinBrokerIdChange: CheckedCommand<
-  {
-    readonly minBrokerId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly minBrokerAddr: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly offlineBrokerAddr: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly haBrokerAddr: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const NotifyUnsubscribeLite: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly liteTopic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly clientId: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const OFFSET_MOVED_TOPIC = 'OFFSET_MOVED_EVENT';
-export declare const OP_TAG = 'd';
-export declare const ORDERED_REVIVE_QUEUE = 999;
 export interface Observations {
   isDown(address: string): boolean;
   isFailingOver(brokerName: string): boolean;
@@ -7521,22 +4024,6 @@ export declare class OffsetAdmin {
   ): Promise<number>;
   earliestStoreTime(queue: MessageQueue, limits?: AdminCallLimits): Promise<number | undefined>;
 }
-export declare const OffsetMovedEvent: Body<
-  Fielded<{
-    readonly consumerGroup: DefaultedField<string>;
-    readonly messageQueue: BodyField<MessageQueue>;
-    readonly offsetNew: DefaultedField<number>;
-    readonly offsetRequest: DefaultedField<number>;
-  }>
->;
-export type OffsetMovedEvent = BodyOf<typeof OffsetMovedEvent>;
-export declare const OffsetSerializeWrapper: Body<
-  Fielded<{
-    readonly offsetTable: DefaultedField<QueueEntries<number>>;
-    readonly physicalOffsetTable: BodyField<ReadonlyMap<string, number>>;
-  }>
->;
-export type OffsetSerializeWrapper = BodyOf<typeof OffsetSerializeWrapper>;
 export declare const OffsetWrapper: Body<
   Fielded<{
     readonly brokerOffset: DefaultedField<number>;
@@ -7578,7 +4065,7 @@ export declare class OperationFailed extends BrandedError {
   readonly sent: boolean;
 }
 export type OperationReason = 'timeout' | 'connection' | 'io' | 'closed' | 'aborted' | 'overload' | 'unavailable' | 'refused';
-export type OptionalKeys<F extends Fields> = {
+export type OptionalKeys<F extends Fields_2> = {
   [K in keyof F]: F[K]['optional'] extends true ? K : never;
 }[keyof F];
 export type OptionalSetting =
@@ -7668,21 +4155,6 @@ export type OutboxOptions = Pick<
   MessageOptions,
   'keys' | 'tag' | 'properties' | 'flag' | 'shardingKey' | 'codec' | 'delayLevel' | 'delayMs' | 'deliverAt' | 'priority' | 'cause' | 'part'
 >;
-export declare class OutboxRelay {
-  constructor(
-    parts: Omit<RelayParts, 'store'> & {
-      readonly store: RelayParts['store'] | BatchStore;
-    },
-  );
-  get active(): boolean;
-  start(): void;
-  stop(): Promise<void>;
-}
-export interface OutboxScope {
-  readonly destinations: readonly string[] | undefined;
-  readonly orderedNamespace?: string | undefined;
-  readonly nowMs: number;
-}
 export interface OutboxStore<Tx> {
   append(transaction: Tx, messages: readonly OutboxMessage[]): Promise<void>;
   lease(onWake: () => void): Promise<OutboxLease | undefined>;
@@ -7703,12 +4175,6 @@ export type Outcome =
     };
 export interface OutcomeException {
   readonly outcome: Outcome;
-}
-export interface OutcomeRow {
-  readonly fate: Fate;
-  readonly policyAsked: boolean;
-  readonly logged: 'no' | 'warn' | 'error';
-  readonly means: string;
 }
 export interface OutgoingAbout {
   readonly topic: string;
@@ -7742,7 +4208,6 @@ export interface OwedMessage {
   readonly messageId: string;
 }
 export type OwedMessages = (physicalEnd: number, signal: AbortSignal) => AsyncIterable<OwedMessage>;
-export declare const PROPERTIES_SIZE_MAX = 32767;
 export interface PacketOptions {
   readonly serializer?: Serializer;
   readonly deserializer?: ProducerDeserializer;
@@ -7753,10 +4218,6 @@ export type ParsedDestination = Pick<TopicRef, 'topic'> &
 export type PartlyConsumed = {
   readonly ackIndex: number;
 } & RetryChoice;
-export interface Patience {
-  readonly timeoutMs?: number;
-  readonly pauseMs?: number;
-}
 export interface Payload {
   readonly topic: string;
   readonly flag: number;
@@ -7791,92 +4252,6 @@ export type PayloadOrRecord<T> = T | RocketMQRecord<T>;
 export interface PayloadType<T> {
   readonly '~payload'?: T;
 }
-export declare const PeekMessage: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly maxMsgNums: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {
-    popTime: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    invisibleTime: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    reviveQid: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    restNum: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    startOffsetInfo: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    msgOffsetInfo: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    orderCountInfo: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
 export interface PeekOptions extends AdminCallLimits {
   readonly from?: DeadLetterPlace;
   readonly limit?: number;
@@ -7895,13 +4270,6 @@ export interface Peer {
   close(reason: string): void;
 }
 export type PemSource = string | Uint8Array;
-export declare const Permission: {
-  readonly PRIORITY: 8;
-  readonly READ: 4;
-  readonly WRITE: 2;
-  readonly READ_WRITE: 6;
-  readonly INHERIT: 1;
-};
 export interface PermissionQuestion {
   readonly code: number;
   readonly type: 'Cluster' | 'Topic' | 'Group';
@@ -7924,23 +4292,6 @@ export interface PgPool<Client extends PgClient> {
     }
   >;
 }
-export interface PgPoolClient extends PgQueries {
-  readonly processID?: number | null;
-  on(event: 'notification' | 'error' | 'end', listener: () => void): unknown;
-  removeListener(event: 'error' | 'end', listener: () => void): unknown;
-  release(destroy?: boolean): void;
-}
-export interface PgPool_2 extends PgQueries {
-  connect(): Promise<PgPoolClient>;
-}
-export interface PgQueries {
-  query(
-    text: string,
-    values?: unknown[],
-  ): Promise<{
-    rows: unknown[];
-  }>;
-}
 export interface Piece {
   readonly physicalOffset: number;
   readonly from: number;
@@ -7961,21 +4312,6 @@ export interface Placement {
   readonly size: number;
   readonly physicalOffsets: readonly number[] | undefined;
 }
-export interface PlainAnswer<C extends Command> {
-  readonly code: number;
-  readonly opaque: number;
-  readonly header: HeaderOf<C['response']>;
-  readonly ext: ReadonlyMap<string, string> | undefined;
-  readonly remark?: string | undefined;
-  readonly bodySize?: number;
-}
-export interface PlainRequest<C extends Command> {
-  readonly header: HeaderOf<C['request']>;
-  readonly opaque: number;
-  readonly flag: number;
-  readonly bodySize: number;
-  readonly added?: (() => AddedFields | undefined) | undefined;
-}
 export interface PlanContent {
   readonly topics: readonly {
     readonly topic: string;
@@ -7991,11 +4327,6 @@ export interface PlanContent {
     readonly actions: readonly Action[];
   }[];
 }
-export interface PolicyEntry {
-  readonly resource: string;
-  readonly actions: readonly string[];
-  readonly decision: 'Allow' | 'Deny';
-}
 export interface PolicySettings {
   readonly resource: string;
   readonly actions: readonly ('All' | 'Pub' | 'Sub' | 'Create' | 'Update' | 'Delete' | 'Get' | 'List')[];
@@ -8003,57 +4334,6 @@ export interface PolicySettings {
   readonly decision: 'Allow' | 'Deny';
   readonly policyType?: 'Custom' | 'Default';
 }
-export declare const PollingInfo: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly pollingNum: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  }
->;
 export type PopAnswer = Answer_2<typeof PopMessage>;
 export interface PopHandle {
   readonly startOffset: number;
@@ -8065,107 +4345,6 @@ export interface PopHandle {
   readonly queueId: number;
   readonly queueOffset: number;
 }
-export interface PopLists {
-  readonly startOffsetInfo?: string | undefined;
-  readonly msgOffsetInfo?: string | undefined;
-  readonly orderCountInfo?: string | undefined;
-}
-export declare const PopLiteMessage: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly clientId: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly maxMsgNum: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly invisibleTime: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly pollTime: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly bornTime: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly attemptId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly popTime: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly invisibleTime: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly reviveQid: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly startOffsetInfo: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly msgOffsetInfo: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly orderCountInfo: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
 export declare const PopMessage: CheckedCommand<
   {
     readonly ns: {
@@ -8312,15 +4491,6 @@ export declare const PopMessage: CheckedCommand<
     };
   }
 >;
-export type PopProcessQueueInfo = BodyOf<typeof PopProcessQueueInfo_2>;
-export declare const PopProcessQueueInfo_2: Body<
-  Fielded<{
-    readonly droped: DefaultedField<boolean>;
-    readonly lastPopTimestamp: DefaultedField<number>;
-    readonly waitAckCount: DefaultedField<number>;
-  }>
->;
-export declare const PopRollback: CheckedCommand<{}, {}>;
 export interface PopSourceParts extends Omit<LeaseCallsParts, 'group'> {
   readonly settings: Omit<SimpleConsumerSettings, 'subscriptions'>;
   readonly leaseCalls: Pick<LeaseCalls, 'ack' | 'release'>;
@@ -8330,33 +4500,6 @@ export interface PopSourceParts extends Omit<LeaseCallsParts, 'group'> {
   readonly table: RouteTable;
   readonly random: Random;
   readonly holder?: 'push';
-}
-export interface PopTableContent {
-  readonly logEnd: number;
-  readonly entries: readonly PopTableEntry[];
-}
-export interface PopTableEntry extends SavedRow {
-  readonly topic: string;
-  readonly group: string;
-  readonly queueId: number;
-}
-export interface PoppedQueue {
-  readonly retryFlag: RetryFlag;
-  readonly queueId: number;
-  readonly startOffset: number;
-  readonly queueOffsets: readonly number[];
-  readonly counts?: readonly number[] | undefined;
-}
-export interface PostgresOutboxOptions {
-  readonly pool: PgPool_2;
-  readonly table?: string;
-}
-export declare class PostgresOutboxStore implements OutboxStore<PgQueries> {
-  constructor({ pool, table }: PostgresOutboxOptions);
-  get schema(): string;
-  createTable(): Promise<void>;
-  append(transaction: PgQueries, messages: readonly OutboxMessage[]): Promise<void>;
-  lease(onWake: () => void): Promise<OutboxLease | undefined>;
 }
 export interface ProcedureOptions {
   readonly settleMs?: number;
@@ -8381,32 +4524,6 @@ export declare class Procedures {
   removeBroker(brokerName: string, options?: RemoveBrokerOptions): Promise<BrokerRemoval>;
   forgetBroker(brokerName: string, options?: AdminCallLimits & Pick<BrokerChangeOptions, 'dryRun'>): Promise<void>;
 }
-export interface ProcessDoor {
-  readonly argv: readonly string[];
-  readonly env: Readonly<Record<string, string | undefined>>;
-  readonly stdout: NodeJS.WritableStream;
-  readonly stderr: NodeJS.WritableStream;
-  readonly signals: SignalSource;
-}
-export type ProcessQueueInfo = BodyOf<typeof ProcessQueueInfo_2>;
-export declare const ProcessQueueInfo_2: Body<
-  Fielded<{
-    readonly cachedMsgCount: DefaultedField<number>;
-    readonly cachedMsgMaxOffset: DefaultedField<number>;
-    readonly cachedMsgMinOffset: DefaultedField<number>;
-    readonly cachedMsgSizeInMiB: DefaultedField<number>;
-    readonly commitOffset: DefaultedField<number>;
-    readonly droped: DefaultedField<boolean>;
-    readonly lastConsumeTimestamp: DefaultedField<number>;
-    readonly lastLockTimestamp: DefaultedField<number>;
-    readonly lastPullTimestamp: DefaultedField<number>;
-    readonly locked: DefaultedField<boolean>;
-    readonly transactionMsgCount: DefaultedField<number>;
-    readonly transactionMsgMaxOffset: DefaultedField<number>;
-    readonly transactionMsgMinOffset: DefaultedField<number>;
-    readonly tryUnlockTimes: DefaultedField<number>;
-  }>
->;
 export declare class Producer {
   protected constructor();
   get group(): string;
@@ -8446,24 +4563,6 @@ export declare const ProducerConnection: Body<
   }>
 >;
 export type ProducerConnection = BodyOf<typeof ProducerConnection>;
-export declare const ProducerData: Body<
-  Fielded<{
-    readonly groupName: DefaultedField<string>;
-  }>
->;
-export type ProducerData = BodyOf<typeof ProducerData>;
-export type ProducerInfo = BodyOf<typeof ProducerInfo_2>;
-export declare const ProducerInfo_2: Body<
-  Fielded<{
-    readonly clientId: DefaultedField<string>;
-    readonly language: BodyField<
-      'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
-    >;
-    readonly lastUpdateTimestamp: DefaultedField<number>;
-    readonly remoteIP: DefaultedField<string>;
-    readonly version: DefaultedField<number>;
-  }>
->;
 export interface ProducerOptions {
   readonly group: string;
   readonly sendMsgTimeoutMs?: number;
@@ -8536,17 +4635,6 @@ export declare const ProducerTableInfo: Body<
   }>
 >;
 export type ProducerTableInfo = BodyOf<typeof ProducerTableInfo>;
-export interface Program<T extends SettingTable> {
-  readonly name: string;
-  readonly table: T;
-  readonly readCommandLine: (door: ProcessDoor) => CommandLine;
-  readonly readFile: (path: string) => string | Uint8Array;
-  readonly problem: (settings: SettingsOf<T>) => string | undefined;
-  readonly openLogger: (settings: SettingsOf<T>, door: ProcessDoor) => Promise<Logger>;
-  readonly build: (settings: SettingsOf<T>, logger: Logger, isGiven: (key: keyof T & string) => boolean) => Service | Promise<Service>;
-  readonly stopTimeoutMs: number;
-  readonly clock?: Clock;
-}
 export interface PrometheusClient<Registry> {
   readonly register: MetricRegistry;
   readonly Counter: new (metric: Metric_2<Registry>) => {
@@ -8596,78 +4684,8 @@ export interface PropertyFilter {
   (propertyText: string): boolean;
   readonly inBytes?: (bytes: Buffer, from: number, to: number) => boolean;
 }
-export declare const PropertyName: {
-  readonly KEYS: 'KEYS';
-  readonly TAGS: 'TAGS';
-  readonly WAIT: 'WAIT';
-  readonly DELAY: 'DELAY';
-  readonly BUYER_ID: 'BUYER_ID';
-  readonly INSTANCE_ID: 'INSTANCE_ID';
-  readonly SHARDING_KEY: '__SHARDINGKEY';
-  readonly LITE_TOPIC: '__LITE_TOPIC';
-  readonly PRIORITY: '_SYS_MSG_PRIORITY_';
-  readonly EXTEND_UNIQ_INFO: 'EXTEND_UNIQ_INFO';
-  readonly MQ2_FLAG: 'MQ2_FLAG';
-  readonly REDIRECT: 'REDIRECT';
-  readonly FORWARD_QUEUE_ID: 'PROPERTY_FORWARD_QUEUE_ID';
-  readonly DUP_INFO: 'DUP_INFO';
-  readonly UNIQ_KEY: 'UNIQ_KEY';
-  readonly MSG_REGION: 'MSG_REGION';
-  readonly TRACE_ON: 'TRACE_ON';
-  readonly CLUSTER: 'CLUSTER';
-  readonly BORN_HOST: '__BORNHOST';
-  readonly BORN_TIMESTAMP: 'BORN_TIMESTAMP';
-  readonly MIN_OFFSET: 'MIN_OFFSET';
-  readonly MAX_OFFSET: 'MAX_OFFSET';
-  readonly RETRY_TOPIC: 'RETRY_TOPIC';
-  readonly ORIGIN_GROUP: 'ORIGIN_GROUP';
-  readonly ORIGIN_MESSAGE_ID: 'ORIGIN_MESSAGE_ID';
-  readonly RECONSUME_TIME: 'RECONSUME_TIME';
-  readonly MAX_RECONSUME_TIMES: 'MAX_RECONSUME_TIMES';
-  readonly CONSUME_START_TIME: 'CONSUME_START_TIME';
-  readonly DLQ_ORIGIN_TOPIC: 'DLQ_ORIGIN_TOPIC';
-  readonly DLQ_ORIGIN_MESSAGE_ID: 'DLQ_ORIGIN_MESSAGE_ID';
-  readonly TRAN_MSG: 'TRAN_MSG';
-  readonly PGROUP: 'PGROUP';
-  readonly TRAN_PREPARED_QUEUE_OFFSET: 'TRAN_PREPARED_QUEUE_OFFSET';
-  readonly TRANSACTION_ID: '__transactionId__';
-  readonly TRANSACTION_CHECK_TIMES: 'TRANSACTION_CHECK_TIMES';
-  readonly CHECK_IMMUNITY_TIME_IN_SECONDS: 'CHECK_IMMUNITY_TIME_IN_SECONDS';
-  readonly TRANS_OFFSET: 'TRANS_OFFSET';
-  readonly REAL_TOPIC: 'REAL_TOPIC';
-  readonly REAL_QID: 'REAL_QID';
-  readonly TIMER_DELAY_SEC: 'TIMER_DELAY_SEC';
-  readonly TIMER_DELAY_MS: 'TIMER_DELAY_MS';
-  readonly TIMER_DELIVER_MS: 'TIMER_DELIVER_MS';
-  readonly TIMER_OUT_MS: 'TIMER_OUT_MS';
-  readonly TIMER_ENQUEUE_MS: 'TIMER_ENQUEUE_MS';
-  readonly TIMER_DEQUEUE_MS: 'TIMER_DEQUEUE_MS';
-  readonly TIMER_ROLL_TIMES: 'TIMER_ROLL_TIMES';
-  readonly TIMER_ROLL_LABEL: 'TIMER_ROLL_LABEL';
-  readonly TIMER_DEL_UNIQKEY: 'TIMER_DEL_UNIQKEY';
-  readonly TIMER_DELAY_LEVEL: 'TIMER_DELAY_LEVEL';
-  readonly CORRELATION_ID: 'CORRELATION_ID';
-  readonly REPLY_TO_CLIENT: 'REPLY_TO_CLIENT';
-  readonly TTL: 'TTL';
-  readonly ARRIVE_TIME: 'ARRIVE_TIME';
-  readonly PUSH_REPLY_TIME: 'PUSH_REPLY_TIME';
-  readonly MSG_TYPE: 'MSG_TYPE';
-  readonly POP_CK: 'POP_CK';
-  readonly POP_CK_OFFSET: 'POP_CK_OFFSET';
-  readonly FIRST_POP_TIME: '1ST_POP_TIME';
-  readonly INNER_NUM: 'INNER_NUM';
-  readonly INNER_BASE: 'INNER_BASE';
-  readonly INNER_MULTI_DISPATCH: 'INNER_MULTI_DISPATCH';
-  readonly INNER_MULTI_QUEUE_OFFSET: 'INNER_MULTI_QUEUE_OFFSET';
-  readonly TRACE_CONTEXT: 'TRACE_CONTEXT';
-  readonly CRC32: '__CRC32#';
-  readonly TRANSFER_FLAG: 'TRANSFER_FLAG';
-  readonly CORRECTION_FLAG: 'CORRECTION_FLAG';
-  readonly TRANSIENT_TOPIC_SYS_FLAG: '__RMQ.TRANSIENT.TOPIC_SYS_FLAG';
-  readonly TRANSIENT_GROUP_SYS_FLAG: '__RMQ.TRANSIENT.GROUP_SYS_FLAG';
-};
 export declare class PropertyReader {
-  constructor(suffix?: PropertyBytes | undefined, slabSize?: number);
+  constructor();
   read(source: Buffer, from: number, to: number, isEscaped?: boolean): PropertyBytes;
   readText(text: string): PropertyBytes;
 }
@@ -8917,7 +4935,7 @@ export interface PushConsumerOptions extends ListenerShare, OrderOptions, Broadc
   readonly onBatch?: BatchListener;
   readonly shares?: ListenerShares;
   readonly loadBalancing?: LoadBalancing;
-  readonly consumeFromWhere?: ConsumeFromWhere_2;
+  readonly consumeFromWhere?: ConsumeFromWhere;
   readonly consumeTimestamp?: number;
   readonly allocateMessageQueueStrategy?: AllocateStrategy;
   readonly pullBatchSize?: number;
@@ -8965,435 +4983,6 @@ export interface PushConsumerSettings extends Readonly<
   readonly onDropped: PushConsumerOptions['onDropped'] | undefined;
   readonly levelsMs: readonly number[];
 }
-export declare const PushReplyMessageToClient: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly producerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly defaultTopic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly defaultTopicQueueNums: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly sysFlag: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly bornTimestamp: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly flag: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly properties: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly reconsumeTimes: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly unitMode: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bornHost: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly storeHost: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly storeTimestamp: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const PutKvConfig: CheckedCommand<
-  {
-    readonly namespace: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly key: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly value: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const QueryAssignment: CheckedCommand<{}, {}>;
-export declare const QueryAssignmentRequestBody: Body<
-  Fielded<{
-    readonly clientId: DefaultedField<string>;
-    readonly consumerGroup: DefaultedField<string>;
-    readonly messageModel: BodyField<'BROADCASTING' | 'CLUSTERING' | 'LITE_SELECTIVE'>;
-    readonly strategyName: BodyField<string>;
-    readonly topic: DefaultedField<string>;
-  }>
->;
-export type QueryAssignmentRequestBody = BodyOf<typeof QueryAssignmentRequestBody>;
-export declare const QueryAssignmentResponseBody: Body<
-  Fielded<{
-    readonly messageQueueAssignments: DefaultedField<
-      readonly Fielded<{
-        readonly attachments: BodyField<ReadonlyMap<string, string>>;
-        readonly messageQueue: BodyField<MessageQueue>;
-        readonly mode: DefaultedField<'POP' | 'PULL'>;
-      }>[]
-    >;
-  }>
->;
-export type QueryAssignmentResponseBody = BodyOf<typeof QueryAssignmentResponseBody>;
-export declare const QueryBrokerOffset: CheckedCommand<{}, {}>;
-export declare const QueryConsumeQueue: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly index: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly count: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const QueryConsumeQueueResponseBody: Body<
-  Fielded<{
-    readonly filterData: BodyField<string>;
-    readonly maxQueueIndex: DefaultedField<number>;
-    readonly minQueueIndex: DefaultedField<number>;
-    readonly queueData: BodyField<
-      readonly Fielded<{
-        readonly bitMap: BodyField<string>;
-        readonly eval: DefaultedField<boolean>;
-        readonly extendDataJson: BodyField<string>;
-        readonly msg: BodyField<string>;
-        readonly physicOffset: DefaultedField<number>;
-        readonly physicSize: DefaultedField<number>;
-        readonly tagsCode: DefaultedField<bigint>;
-      }>[]
-    >;
-    readonly subscriptionData: BodyField<
-      Fielded<{
-        readonly classFilterMode: DefaultedField<boolean>;
-        readonly codeSet: DefaultedField<readonly number[]>;
-        readonly expressionType: DefaultedField<string>;
-        readonly subString: DefaultedField<string>;
-        readonly subVersion: DefaultedField<number>;
-        readonly tagsSet: DefaultedField<readonly string[]>;
-        readonly topic: DefaultedField<string>;
-      }>
-    >;
-  }>
->;
-export type QueryConsumeQueueResponseBody = BodyOf<typeof QueryConsumeQueueResponseBody>;
-export declare const QueryConsumeTimeSpan: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly group: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const QueryConsumeTimeSpanBody: Body<
-  Fielded<{
-    readonly consumeTimeSpanSet: DefaultedField<
-      readonly Fielded<{
-        readonly consumeTimeStamp: DefaultedField<number>;
-        readonly consumeTimeStampStr: BodyField<string>;
-        readonly delayTime: DefaultedField<number>;
-        readonly maxTimeStamp: DefaultedField<number>;
-        readonly maxTimeStampStr: BodyField<string>;
-        readonly messageQueue: BodyField<MessageQueue>;
-        readonly minTimeStamp: DefaultedField<number>;
-        readonly minTimeStampStr: BodyField<string>;
-      }>[]
-    >;
-  }>
->;
-export type QueryConsumeTimeSpanBody = BodyOf<typeof QueryConsumeTimeSpanBody>;
-export declare const QueryConsumerOffset: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly setZeroIfNotFound: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly offset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly doneCount: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const QueryCorrectionOffset: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly filterGroups: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly compareGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const QueryCorrectionOffsetBody: Body<
-  Fielded<{
-    readonly correctionOffsets: DefaultedField<ReadonlyMap<number, number>>;
-  }>
->;
-export type QueryCorrectionOffsetBody = BodyOf<typeof QueryCorrectionOffsetBody>;
-export declare const QueryDataVersion: CheckedCommand<
-  {
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerAddr: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly changed: {
-      kind: Kind<boolean>;
-      optional: false;
-      short: string | undefined;
-    };
-  }
->;
 export declare const QueryMessage: CheckedCommand<
   {
     readonly ns: {
@@ -9475,129 +5064,6 @@ export declare const QueryMessage: CheckedCommand<
     };
   }
 >;
-export declare const QuerySubscriptionByConsumer: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly group: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const QuerySubscriptionResponseBody: Body<
-  Fielded<{
-    readonly group: DefaultedField<string>;
-    readonly subscriptionData: BodyField<
-      Fielded<{
-        readonly classFilterMode: DefaultedField<boolean>;
-        readonly codeSet: DefaultedField<readonly number[]>;
-        readonly expressionType: DefaultedField<string>;
-        readonly subString: DefaultedField<string>;
-        readonly subVersion: DefaultedField<number>;
-        readonly tagsSet: DefaultedField<readonly string[]>;
-        readonly topic: DefaultedField<string>;
-      }>
-    >;
-    readonly topic: DefaultedField<string>;
-  }>
->;
-export type QuerySubscriptionResponseBody = BodyOf<typeof QuerySubscriptionResponseBody>;
-export declare const QueryTopicConsumeByWho: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const QueryTopicsByConsumer: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly group: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export interface QueueBounds {
   readonly minOffset: number;
   readonly maxOffset: number;
@@ -9614,16 +5080,6 @@ export interface QueueChange {
   >;
   readonly fixed?: ReadonlyMap<string, number> | undefined;
 }
-export declare const QueueData: Body<
-  Fielded<{
-    readonly brokerName: DefaultedField<string>;
-    readonly perm: DefaultedField<number>;
-    readonly readQueueNums: DefaultedField<number>;
-    readonly topicSysFlag: DefaultedField<number>;
-    readonly writeQueueNums: DefaultedField<number>;
-  }>
->;
-export type QueueData = BodyOf<typeof QueueData>;
 export type QueueEntries<T> = readonly (readonly [MessageQueue, T])[];
 export interface QueueEntry {
   readonly physicalOffset: number;
@@ -9750,18 +5206,7 @@ export declare const QueueTimeSpan_2: Body<
   }>
 >;
 export type QueuesListener = (topic: string, queues: readonly MessageQueue[]) => void;
-export declare const READ_FORBIDDEN: number;
-export declare const RECORD_HEAD_SIZE: number;
-export declare const RECORD_SIZE_MIN: number;
-export declare const RESETS_ALL_MEMBERS = 'resetsAllMembers';
-export declare const RETRY_PREFIX = '%RETRY%';
-export declare const RETRY_REASON = 'retryReason';
-export declare const REVIVE_GROUP = 'CID_RMQ_SYS_REVIVE_GROUP';
-export declare const REVIVE_TOPIC_PREFIX = 'rmq_sys_REVIVE_LOG_';
 export declare const ROCKETMQ_TRANSPORT: unique symbol;
-export declare const ROCKSDB_TRANS_HALF_TOPIC = 'RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC';
-export declare const ROCKSDB_TRANS_OP_HALF_TOPIC = 'RMQ_SYS_ROCKSDB_TRANS_OP_HALF_TOPIC';
-export declare const ROUTES_RESENT_LETTERS = 'routesResentLetters';
 export interface Random {
   below(bound: number): number;
   bytes(size: number): Buffer;
@@ -9783,7 +5228,7 @@ export interface RawAppenderOptions {
   readonly gate: ConfirmGate;
   readonly health: StoreHealth;
   readonly delays: readonly number[];
-  readonly listener: TopicListener_2 | undefined;
+  readonly listener: TopicListener | undefined;
 }
 export type Reachability = 'connected' | 'reconnecting' | 'disconnected';
 export declare class ReachabilityTable {
@@ -9800,44 +5245,12 @@ export declare class ReachabilityTable {
   forgotten(address: string): void;
   close(): void;
 }
-export declare const ReadBackup: CheckedCommand<
-  {
-    readonly backupId: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly table: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly position: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export type ReadBytes<T> = (bytes: Buffer, from: number, to: number, isEscaped?: boolean) => T;
-export interface ReadHeader {
-  readonly header: FrameHeader;
-  readonly marks: Marks | undefined;
-  readonly opaqueFrom: number;
-  readonly opaqueTo: number;
-}
 export declare class ReadyGate {
   get isOpen(): boolean;
   whenOpen(task: Task): void;
   open(): Promise<void>;
   static alreadyOpen(): ReadyGate;
-}
-export interface RecallHandle {
-  readonly topic: string;
-  readonly brokerName: string;
-  readonly time: string;
-  readonly messageId: string;
 }
 export declare const RecallMessage: CheckedCommand<
   {
@@ -9917,8 +5330,8 @@ export interface ReceiveProblem {
   readonly cause: string;
   readonly remedy: string;
 }
-export type Received<F extends Fields> = {
-  readonly [K in keyof F]?: ValueOf_2<F[K]>;
+export type Received<F extends Fields_2> = {
+  readonly [K in keyof F]?: ValueOf<F[K]>;
 };
 export interface ReceivedMessage extends ArrivedMessage {
   readonly messageId: string;
@@ -9933,7 +5346,6 @@ export interface ReceivedMessage extends ArrivedMessage {
   readonly transactionId: string | undefined;
 }
 export type ReceivedOf<R> = R extends TopicRef<never, infer Out, unknown> ? Out : never;
-export type RecordContent = RecordOf<string>;
 export interface RecordOf<P extends Properties> {
   readonly topic: string;
   readonly queueId: number;
@@ -9954,24 +5366,6 @@ export interface RecordParts {
   readonly topicAt: number;
   readonly propertiesAt: number;
 }
-export interface RecordPlace {
-  readonly queueOffset: number;
-  readonly physicalOffset: number;
-  readonly storeTimestamp: number;
-  readonly appendPropertyCrc?: boolean;
-}
-export declare const RecordPosition: {
-  readonly size: 0;
-  readonly magic: 4;
-  readonly bodyCrc: 8;
-  readonly queueId: 12;
-  readonly flag: 16;
-  readonly queueOffset: 20;
-  readonly physicalOffset: 28;
-  readonly sysFlag: 36;
-  readonly bornTimestamp: 40;
-  readonly bornHost: 48;
-};
 export declare class Redelivery {
   protected constructor();
   handBack(failed: FailedMessage & Failure): Promise<boolean>;
@@ -10030,186 +5424,6 @@ export interface Refusal {
   readonly code: number;
   readonly remark: string | undefined;
 }
-export declare const RegisterBroker: CheckedCommand<
-  {
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerAddr: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly haServerAddr: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly heartbeatTimeoutMillis: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly enableActingMaster: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly compressed: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bodyCrc32: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly haServerAddr: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly masterAddr: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const RegisterBrokerBody: Body<
-  Fielded<{
-    readonly filterServerList: DefaultedField<readonly string[]>;
-    readonly topicConfigSerializeWrapper: DefaultedField<
-      Fielded<{
-        readonly dataVersion: DefaultedField<
-          Fielded<{
-            readonly counter: DefaultedField<number>;
-            readonly stateVersion: DefaultedField<number>;
-            readonly timestamp: DefaultedField<number>;
-          }>
-        >;
-        readonly mappingDataVersion: DefaultedField<
-          Fielded<{
-            readonly counter: DefaultedField<number>;
-            readonly stateVersion: DefaultedField<number>;
-            readonly timestamp: DefaultedField<number>;
-          }>
-        >;
-        readonly topicConfigTable: DefaultedField<
-          ReadonlyMap<
-            string,
-            Fielded<{
-              attributes: DefaultedField<ReadonlyMap<string, string>>;
-              order: DefaultedField<boolean>;
-              perm: DefaultedField<number>;
-              readQueueNums: DefaultedField<number>;
-              topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-              topicName: DefaultedField<string>;
-              topicSysFlag: DefaultedField<number>;
-              writeQueueNums: DefaultedField<number>;
-            }>
-          >
-        >;
-        readonly topicQueueMappingDetailMap: DefaultedField<
-          ReadonlyMap<
-            string,
-            Fielded<{
-              readonly bname: BodyField<string>;
-              readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-              readonly dirty: DefaultedField<boolean>;
-              readonly epoch: DefaultedField<number>;
-              readonly scope: DefaultedField<string>;
-              readonly topic: BodyField<string>;
-              readonly totalQueues: DefaultedField<number>;
-              readonly hostedQueues: DefaultedField<
-                ReadonlyMap<
-                  number,
-                  readonly Fielded<{
-                    readonly bname: BodyField<string>;
-                    readonly endOffset: DefaultedField<number>;
-                    readonly gen: DefaultedField<number>;
-                    readonly logicOffset: DefaultedField<number>;
-                    readonly queueId: DefaultedField<number>;
-                    readonly startOffset: DefaultedField<number>;
-                    readonly timeOfEnd: DefaultedField<number>;
-                    readonly timeOfStart: DefaultedField<number>;
-                  }>[]
-                >
-              >;
-            }>
-          >
-        >;
-        readonly topicQueueMappingInfoMap: DefaultedField<
-          ReadonlyMap<
-            string,
-            Fielded<{
-              bname: BodyField<string>;
-              currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-              dirty: DefaultedField<boolean>;
-              epoch: DefaultedField<number>;
-              scope: DefaultedField<string>;
-              topic: BodyField<string>;
-              totalQueues: DefaultedField<number>;
-            }>
-          >
-        >;
-      }>
-    >;
-  }>
->;
-export type RegisterBrokerBody = BodyOf<typeof RegisterBrokerBody>;
-export declare const RegisterFilterServer: CheckedCommand<{}, {}>;
-export declare const RegisterMessageFilterClass: CheckedCommand<{}, {}>;
-export declare const RegisterTopicInNamesrv: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export type RehearsalFault =
   | 'redelivered'
   | 'fails-before-send'
@@ -10266,13 +5480,6 @@ export interface RelayOptions {
   readonly backoffMaxMs?: number;
   readonly namesrvAliases?: string;
 }
-export interface RelayParts {
-  readonly store: Pick<OutboxStore<never>, 'lease'>;
-  readonly send: (message: OutgoingMessage, shardingKey: string | undefined, messageId?: string) => Promise<unknown>;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly options?: RelayOptions;
-}
 export type Remoting = Pick<RemotingClient, 'invoke' | 'oneway'>;
 export declare class RemotingClient {
   protected constructor();
@@ -10316,30 +5523,9 @@ export interface RemotingLimits extends FrameLimits {
   readonly frameTimeoutMs: number;
   readonly connectTimeoutMs: number;
 }
-export declare const RemoveBroker: CheckedCommand<
-  {
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerClusterName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export interface RemoveBrokerOptions extends BrokerChangeOptions, DrainOptions {
   readonly to?: string | undefined;
 }
-export declare const RemoveColdDataFlowCtrConfig: CheckedCommand<{}, {}>;
 export declare class Replica {
   constructor(options: ReplicaOptions);
   get address(): string;
@@ -10360,7 +5546,6 @@ export declare class Replica {
 export interface ReplicaOptions extends Omit<BrokerOptions, 'assignment'> {
   readonly bootId?: string;
 }
-export type ReplicaSet = BodyOf<typeof ReplicaSet_2>;
 export interface ReplicaSetName {
   readonly clusterName: string;
   readonly brokerName: string;
@@ -10373,28 +5558,6 @@ export interface ReplicaSetStatus {
   readonly inSync: readonly number[];
   readonly alive: readonly number[];
 }
-export declare const ReplicaSet_2: Body<
-  Fielded<{
-    readonly cluster: DefaultedField<string>;
-    readonly replicas: DefaultedField<
-      ReadonlyMap<
-        number,
-        Fielded<{
-          readonly address: DefaultedField<string>;
-          readonly checkCode: DefaultedField<string>;
-        }>
-      >
-    >;
-    readonly nextBrokerId: DefaultedField<number>;
-    readonly masterId: BodyField<number>;
-    readonly masterEpoch: DefaultedField<number>;
-    readonly syncStateSet: DefaultedField<readonly number[]>;
-    readonly syncStateSetEpoch: DefaultedField<number>;
-    readonly confirmOffset: BodyField<number>;
-    readonly eligible: BodyField<readonly number[]>;
-    readonly loneEnd: BodyField<number>;
-  }>
->;
 export declare class ReplicationAdmin {
   protected constructor();
   haStatus(address: string, limits?: AdminCallLimits): Promise<HARuntimeInfo>;
@@ -10458,12 +5621,6 @@ export interface ReplyAddress {
   readonly clientId: string;
   readonly ttl?: string | undefined;
 }
-export interface ReplyError {
-  readonly status: 'error';
-  readonly message: string;
-  readonly code?: string | number;
-  readonly data?: unknown;
-}
 export interface ReplyListener<C extends Command> {
   settled(reply: Reply<C>): void;
   failed(error: unknown): void;
@@ -10489,7 +5646,7 @@ export declare class ReputLoop {
       }
     | undefined;
   addedOffset: number;
-  constructor(options: ReputOptions);
+  protected constructor();
   startAt(physicalOffset: number, last: ReputLoop['last']): void;
   stop(): Promise<void>;
   get isRefused(): boolean;
@@ -10520,183 +5677,6 @@ export interface Request<C extends Command> {
   hold(): void;
 }
 export type RequestAction = 'Pub' | 'Sub' | 'Create' | 'Update' | 'Delete' | 'Get' | 'List';
-export declare const RequestCode: {
-  readonly SEND_MESSAGE: 10;
-  readonly PULL_MESSAGE: 11;
-  readonly QUERY_MESSAGE: 12;
-  readonly QUERY_BROKER_OFFSET: 13;
-  readonly QUERY_CONSUMER_OFFSET: 14;
-  readonly UPDATE_CONSUMER_OFFSET: 15;
-  readonly UPDATE_AND_CREATE_TOPIC: 17;
-  readonly UPDATE_AND_CREATE_TOPIC_LIST: 18;
-  readonly GET_ALL_TOPIC_CONFIG: 21;
-  readonly GET_TOPIC_CONFIG_LIST: 22;
-  readonly GET_TOPIC_NAME_LIST: 23;
-  readonly UPDATE_BROKER_CONFIG: 25;
-  readonly GET_BROKER_CONFIG: 26;
-  readonly TRIGGER_DELETE_FILES: 27;
-  readonly GET_BROKER_RUNTIME_INFO: 28;
-  readonly SEARCH_OFFSET_BY_TIMESTAMP: 29;
-  readonly GET_MAX_OFFSET: 30;
-  readonly GET_MIN_OFFSET: 31;
-  readonly GET_EARLIEST_MSG_STORETIME: 32;
-  readonly VIEW_MESSAGE_BY_ID: 33;
-  readonly HEART_BEAT: 34;
-  readonly UNREGISTER_CLIENT: 35;
-  readonly CONSUMER_SEND_MSG_BACK: 36;
-  readonly END_TRANSACTION: 37;
-  readonly GET_CONSUMER_LIST_BY_GROUP: 38;
-  readonly CHECK_TRANSACTION_STATE: 39;
-  readonly NOTIFY_CONSUMER_IDS_CHANGED: 40;
-  readonly LOCK_BATCH_MQ: 41;
-  readonly UNLOCK_BATCH_MQ: 42;
-  readonly GET_ALL_CONSUMER_OFFSET: 43;
-  readonly GET_ALL_DELAY_OFFSET: 45;
-  readonly CHECK_CLIENT_CONFIG: 46;
-  readonly GET_CLIENT_CONFIG: 47;
-  readonly GET_TIMER_CHECK_POINT: 60;
-  readonly GET_TIMER_METRICS: 61;
-  readonly PUT_KV_CONFIG: 100;
-  readonly GET_KV_CONFIG: 101;
-  readonly DELETE_KV_CONFIG: 102;
-  readonly REGISTER_BROKER: 103;
-  readonly UNREGISTER_BROKER: 104;
-  readonly GET_ROUTEINFO_BY_TOPIC: 105;
-  readonly GET_BROKER_CLUSTER_INFO: 106;
-  readonly UPDATE_AND_CREATE_SUBSCRIPTIONGROUP: 200;
-  readonly GET_ALL_SUBSCRIPTIONGROUP_CONFIG: 201;
-  readonly GET_TOPIC_STATS_INFO: 202;
-  readonly GET_CONSUMER_CONNECTION_LIST: 203;
-  readonly GET_PRODUCER_CONNECTION_LIST: 204;
-  readonly WIPE_WRITE_PERM_OF_BROKER: 205;
-  readonly GET_ALL_TOPIC_LIST_FROM_NAMESERVER: 206;
-  readonly DELETE_SUBSCRIPTIONGROUP: 207;
-  readonly GET_CONSUME_STATS: 208;
-  readonly SUSPEND_CONSUMER: 209;
-  readonly RESUME_CONSUMER: 210;
-  readonly RESET_CONSUMER_OFFSET_IN_CONSUMER: 211;
-  readonly RESET_CONSUMER_OFFSET_IN_BROKER: 212;
-  readonly ADJUST_CONSUMER_THREAD_POOL: 213;
-  readonly WHO_CONSUME_THE_MESSAGE: 214;
-  readonly DELETE_TOPIC_IN_BROKER: 215;
-  readonly DELETE_TOPIC_IN_NAMESRV: 216;
-  readonly REGISTER_TOPIC_IN_NAMESRV: 217;
-  readonly GET_KVLIST_BY_NAMESPACE: 219;
-  readonly RESET_CONSUMER_CLIENT_OFFSET: 220;
-  readonly GET_CONSUMER_STATUS_FROM_CLIENT: 221;
-  readonly INVOKE_BROKER_TO_RESET_OFFSET: 222;
-  readonly INVOKE_BROKER_TO_GET_CONSUMER_STATUS: 223;
-  readonly GET_TOPICS_BY_CLUSTER: 224;
-  readonly UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST: 225;
-  readonly QUERY_TOPIC_CONSUME_BY_WHO: 300;
-  readonly REGISTER_FILTER_SERVER: 301;
-  readonly REGISTER_MESSAGE_FILTER_CLASS: 302;
-  readonly QUERY_CONSUME_TIME_SPAN: 303;
-  readonly GET_SYSTEM_TOPIC_LIST_FROM_NS: 304;
-  readonly GET_SYSTEM_TOPIC_LIST_FROM_BROKER: 305;
-  readonly CLEAN_EXPIRED_CONSUMEQUEUE: 306;
-  readonly GET_CONSUMER_RUNNING_INFO: 307;
-  readonly QUERY_CORRECTION_OFFSET: 308;
-  readonly CONSUME_MESSAGE_DIRECTLY: 309;
-  readonly SEND_MESSAGE_V2: 310;
-  readonly GET_UNIT_TOPIC_LIST: 311;
-  readonly GET_HAS_UNIT_SUB_TOPIC_LIST: 312;
-  readonly GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST: 313;
-  readonly CLONE_GROUP_OFFSET: 314;
-  readonly VIEW_BROKER_STATS_DATA: 315;
-  readonly CLEAN_UNUSED_TOPIC: 316;
-  readonly GET_BROKER_CONSUME_STATS: 317;
-  readonly UPDATE_NAMESRV_CONFIG: 318;
-  readonly GET_NAMESRV_CONFIG: 319;
-  readonly SEND_BATCH_MESSAGE: 320;
-  readonly QUERY_CONSUME_QUEUE: 321;
-  readonly QUERY_DATA_VERSION: 322;
-  readonly RESUME_CHECK_HALF_MESSAGE: 323;
-  readonly SEND_REPLY_MESSAGE: 324;
-  readonly SEND_REPLY_MESSAGE_V2: 325;
-  readonly PUSH_REPLY_MESSAGE_TO_CLIENT: 326;
-  readonly ADD_WRITE_PERM_OF_BROKER: 327;
-  readonly GET_ALL_PRODUCER_INFO: 328;
-  readonly DELETE_EXPIRED_COMMITLOG: 329;
-  readonly QUERY_TOPICS_BY_CONSUMER: 343;
-  readonly QUERY_SUBSCRIPTION_BY_CONSUMER: 345;
-  readonly GET_TOPIC_CONFIG: 351;
-  readonly GET_SUBSCRIPTIONGROUP_CONFIG: 352;
-  readonly UPDATE_AND_GET_GROUP_FORBIDDEN: 353;
-  readonly CHECK_ROCKSDB_CQ_WRITE_PROGRESS: 354;
-  readonly EXPORT_ROCKSDB_CONFIG_TO_JSON: 355;
-  readonly LITE_PULL_MESSAGE: 361;
-  readonly RECALL_MESSAGE: 370;
-  readonly QUERY_ASSIGNMENT: 400;
-  readonly SET_MESSAGE_REQUEST_MODE: 401;
-  readonly GET_ALL_MESSAGE_REQUEST_MODE: 402;
-  readonly UPDATE_AND_CREATE_STATIC_TOPIC: 513;
-  readonly GET_BROKER_MEMBER_GROUP: 901;
-  readonly ADD_BROKER: 902;
-  readonly REMOVE_BROKER: 903;
-  readonly BROKER_HEARTBEAT: 904;
-  readonly NOTIFY_MIN_BROKER_ID_CHANGE: 905;
-  readonly EXCHANGE_BROKER_HA_INFO: 906;
-  readonly GET_BROKER_HA_STATUS: 907;
-  readonly RESET_MASTER_FLUSH_OFFSET: 908;
-  readonly CONTROLLER_ALTER_SYNC_STATE_SET: 1001;
-  readonly CONTROLLER_ELECT_MASTER: 1002;
-  readonly CONTROLLER_REGISTER_BROKER: 1003;
-  readonly CONTROLLER_GET_REPLICA_INFO: 1004;
-  readonly CONTROLLER_GET_METADATA_INFO: 1005;
-  readonly CONTROLLER_GET_SYNC_STATE_DATA: 1006;
-  readonly GET_BROKER_EPOCH_CACHE: 1007;
-  readonly NOTIFY_BROKER_ROLE_CHANGED: 1008;
-  readonly UPDATE_CONTROLLER_CONFIG: 1009;
-  readonly GET_CONTROLLER_CONFIG: 1010;
-  readonly CLEAN_BROKER_DATA: 1011;
-  readonly CONTROLLER_GET_NEXT_BROKER_ID: 1012;
-  readonly CONTROLLER_APPLY_BROKER_ID: 1013;
-  readonly BROKER_CLOSE_CHANNEL_REQUEST: 1014;
-  readonly CHECK_NOT_ACTIVE_BROKER_REQUEST: 1015;
-  readonly GET_BROKER_LIVE_INFO_REQUEST: 1016;
-  readonly GET_SYNC_STATE_DATA_REQUEST: 1017;
-  readonly RAFT_BROKER_HEART_BEAT_EVENT_REQUEST: 1018;
-  readonly UPDATE_COLD_DATA_FLOW_CTR_CONFIG: 2001;
-  readonly REMOVE_COLD_DATA_FLOW_CTR_CONFIG: 2002;
-  readonly GET_COLD_DATA_FLOW_CTR_INFO: 2003;
-  readonly SET_COMMITLOG_READ_MODE: 2004;
-  readonly AUTH_CREATE_USER: 3001;
-  readonly AUTH_UPDATE_USER: 3002;
-  readonly AUTH_DELETE_USER: 3003;
-  readonly AUTH_GET_USER: 3004;
-  readonly AUTH_LIST_USER: 3005;
-  readonly AUTH_CREATE_ACL: 3006;
-  readonly AUTH_UPDATE_ACL: 3007;
-  readonly AUTH_DELETE_ACL: 3008;
-  readonly AUTH_GET_ACL: 3009;
-  readonly AUTH_LIST_ACL: 3010;
-  readonly SWITCH_TIMER_ENGINE: 5001;
-  readonly DELETE_TOPIC_IN_BROKER_LIST: 5002;
-  readonly DELETE_SUBSCRIPTION_GROUP_LIST: 5003;
-  readonly BEGIN_BACKUP: 21101;
-  readonly READ_BACKUP: 21102;
-  readonly END_BACKUP: 21103;
-  readonly TRACK_CALL: 21120;
-  readonly POP_MESSAGE: 200050;
-  readonly ACK_MESSAGE: 200051;
-  readonly PEEK_MESSAGE: 200052;
-  readonly CHANGE_MESSAGE_INVISIBLETIME: 200053;
-  readonly NOTIFICATION: 200054;
-  readonly POLLING_INFO: 200055;
-  readonly POP_ROLLBACK: 200056;
-  readonly POP_LITE_MESSAGE: 200070;
-  readonly LITE_SUBSCRIPTION_CTL: 200071;
-  readonly ACK_LITE_MESSAGE: 200072;
-  readonly NOTIFY_UNSUBSCRIBE_LITE: 200073;
-  readonly GET_BROKER_LITE_INFO: 200074;
-  readonly GET_PARENT_TOPIC_INFO: 200075;
-  readonly GET_LITE_TOPIC_INFO: 200076;
-  readonly GET_LITE_CLIENT_INFO: 200077;
-  readonly GET_LITE_GROUP_INFO: 200078;
-  readonly TRIGGER_LITE_DISPATCH: 200079;
-  readonly BATCH_ACK_MESSAGE: 200151;
-};
 export type RequestEnd = 'request expired' | 'request unwanted' | 'stream abandoned';
 export interface RequestOptions extends SendOptions {
   readonly timeoutMs?: number;
@@ -10705,11 +5685,6 @@ export interface RequestPlan extends CallLimits {
   readonly roleOf?: RequestOptions['roleOf'];
   readonly topic: string;
   readonly send: (properties: Properties_2, timeoutMs: number, beforeRequest?: SendHints['beforeRequest']) => Promise<unknown>;
-}
-export declare class RequestPrinter {
-  readonly bytes: Buffer<ArrayBuffer>;
-  constructor(language: string);
-  print<C extends Command>(command: C, { header, opaque, flag, bodySize, added }: PlainRequest<C>): number;
 }
 export declare class Requester {
   protected constructor();
@@ -10730,97 +5705,6 @@ export interface RequesterParts {
   readonly clock: Clock;
   readonly waitingMax: number;
 }
-export declare const ResetConsumerClientOffset: CheckedCommand<
-  {
-    ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    group: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    offset: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    timestamp: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    isForce: {
-      kind: Kind<boolean>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const ResetConsumerOffsetInBroker: CheckedCommand<{}, {}>;
-export declare const ResetConsumerOffsetInConsumer: CheckedCommand<{}, {}>;
-export declare const ResetMasterFlushOffset: CheckedCommand<
-  {
-    readonly masterFlushOffset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const ResetOffsetBody: Body<
-  Fielded<{
-    readonly offsetTable: DefaultedField<QueueEntries<number>>;
-  }>
->;
-export type ResetOffsetBody = BodyOf<typeof ResetOffsetBody>;
-export declare const ResetOffsetBodyForC: Body<
-  Fielded<{
-    readonly offsetTable: DefaultedField<
-      readonly Fielded<{
-        readonly brokerName: DefaultedField<string>;
-        readonly offset: DefaultedField<number>;
-        readonly queueId: DefaultedField<number>;
-        readonly topic: DefaultedField<string>;
-      }>[]
-    >;
-  }>
->;
-export type ResetOffsetBodyForC = BodyOf<typeof ResetOffsetBodyForC>;
 export interface ResetOptions extends AdminCallLimits {
   readonly to?: number | 'last';
   readonly force?: boolean;
@@ -10846,76 +5730,6 @@ export interface ResourceMark {
   readonly type: 'Topic' | 'Group' | 'Cluster';
   readonly separator?: string;
 }
-export declare const ResponseCode: {
-  readonly SUCCESS: 0;
-  readonly SYSTEM_ERROR: 1;
-  readonly SYSTEM_BUSY: 2;
-  readonly REQUEST_CODE_NOT_SUPPORTED: 3;
-  readonly TRANSACTION_FAILED: 4;
-  readonly FLUSH_DISK_TIMEOUT: 10;
-  readonly SLAVE_NOT_AVAILABLE: 11;
-  readonly FLUSH_SLAVE_TIMEOUT: 12;
-  readonly MESSAGE_ILLEGAL: 13;
-  readonly SERVICE_NOT_AVAILABLE: 14;
-  readonly VERSION_NOT_SUPPORTED: 15;
-  readonly NO_PERMISSION: 16;
-  readonly TOPIC_NOT_EXIST: 17;
-  readonly TOPIC_EXIST_ALREADY: 18;
-  readonly PULL_NOT_FOUND: 19;
-  readonly PULL_RETRY_IMMEDIATELY: 20;
-  readonly PULL_OFFSET_MOVED: 21;
-  readonly QUERY_NOT_FOUND: 22;
-  readonly SUBSCRIPTION_PARSE_FAILED: 23;
-  readonly SUBSCRIPTION_NOT_EXIST: 24;
-  readonly SUBSCRIPTION_NOT_LATEST: 25;
-  readonly SUBSCRIPTION_GROUP_NOT_EXIST: 26;
-  readonly FILTER_DATA_NOT_EXIST: 27;
-  readonly FILTER_DATA_NOT_LATEST: 28;
-  readonly INVALID_PARAMETER: 29;
-  readonly TRANSACTION_SHOULD_COMMIT: 200;
-  readonly TRANSACTION_SHOULD_ROLLBACK: 201;
-  readonly TRANSACTION_STATE_UNKNOW: 202;
-  readonly TRANSACTION_STATE_GROUP_WRONG: 203;
-  readonly NO_BUYER_ID: 204;
-  readonly NOT_IN_CURRENT_UNIT: 205;
-  readonly CONSUMER_NOT_ONLINE: 206;
-  readonly CONSUME_MSG_TIMEOUT: 207;
-  readonly NO_MESSAGE: 208;
-  readonly POLLING_FULL: 209;
-  readonly POLLING_TIMEOUT: 210;
-  readonly BROKER_NOT_EXIST: 211;
-  readonly BROKER_DISPATCH_NOT_COMPLETE: 212;
-  readonly BROADCAST_CONSUMPTION: 213;
-  readonly FLOW_CONTROL: 215;
-  readonly NOT_LEADER_FOR_QUEUE: 501;
-  readonly ILLEGAL_OPERATION: 604;
-  readonly GO_AWAY: 1500;
-  readonly CONTROLLER_FENCED_MASTER_EPOCH: 2000;
-  readonly CONTROLLER_FENCED_SYNC_STATE_SET_EPOCH: 2001;
-  readonly CONTROLLER_INVALID_MASTER: 2002;
-  readonly CONTROLLER_INVALID_REPLICAS: 2003;
-  readonly CONTROLLER_MASTER_NOT_AVAILABLE: 2004;
-  readonly CONTROLLER_INVALID_REQUEST: 2005;
-  readonly CONTROLLER_BROKER_NOT_ALIVE: 2006;
-  readonly CONTROLLER_NOT_LEADER: 2007;
-  readonly CONTROLLER_BROKER_METADATA_NOT_EXIST: 2008;
-  readonly CONTROLLER_INVALID_CLEAN_BROKER_METADATA: 2009;
-  readonly CONTROLLER_BROKER_NEED_TO_BE_REGISTERED: 2010;
-  readonly CONTROLLER_MASTER_STILL_EXIST: 2011;
-  readonly CONTROLLER_ELECT_MASTER_FAILED: 2012;
-  readonly CONTROLLER_ALTER_SYNC_STATE_SET_FAILED: 2013;
-  readonly CONTROLLER_BROKER_ID_INVALID: 2014;
-  readonly CONTROLLER_JRAFT_INTERNAL_ERROR: 2015;
-  readonly CONTROLLER_BROKER_LIVE_INFO_NOT_EXISTS: 2016;
-  readonly LMQ_QUOTA_EXCEEDED: 2017;
-  readonly LITE_SUBSCRIPTION_QUOTA_EXCEEDED: 2018;
-  readonly USER_NOT_EXIST: 3001;
-  readonly POLICY_NOT_EXIST: 3002;
-  readonly RPC_UNKNOWN: -1000;
-  readonly RPC_ADDR_IS_NULL: -1002;
-  readonly RPC_SEND_TO_CHANNEL_FAILED: -1004;
-  readonly RPC_TIME_OUT: -1006;
-};
 export interface RestoreBackupOptions extends BackupOptions {
   readonly storePathRootDir: string;
 }
@@ -10925,22 +5739,6 @@ export interface ResultNotice {
   readonly source: string;
   readonly message: string;
 }
-export declare const ResumeCheckHalfMessage: CheckedCommand<
-  {
-    readonly topic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly msgId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const ResumeConsumer: CheckedCommand<{}, {}>;
 export declare const Retry: (options?: RetryOptions) => Outcome;
 export interface RetryChoice {
   readonly delayLevel?: number;
@@ -10983,20 +5781,6 @@ export interface Retry_2 extends RetryChoice {
   readonly reason?: string | undefined;
 }
 export type Returned<Reply, ReplyIn> = unknown extends ReplyIn ? Reply : ReplyIn;
-export interface ReviveCheckpoint extends Delivered {
-  readonly kind: 'checkpoint';
-  readonly group: string;
-  readonly topic: string;
-  readonly queueId: number;
-  readonly popTime: number;
-  readonly untilMs: number;
-  readonly isSuspended: boolean;
-}
-export type ReviveRecord =
-  | ReviveCheckpoint
-  | (Delivered & {
-      readonly kind: 'ack';
-    });
 export declare class RocketMQClient extends ClientProxy {
   protected _status$: ReplaySubject<string>;
   constructor(options: RocketMQClientOptions);
@@ -11251,7 +6035,7 @@ export declare function RocketMQListener(options: RocketMQListenerOptions | stri
 export interface RocketMQListenerOptions extends ListenerConfiguration {
   readonly listener?: string;
   readonly id?: string;
-  readonly connection?: Setting_2<string>;
+  readonly connection?: Setting<string>;
   readonly globalEnhancers?: boolean | readonly ('guards' | 'interceptors' | 'pipes' | 'filters')[];
 }
 export declare class RocketMQListenerRegistry {
@@ -11275,11 +6059,6 @@ export declare class RocketMQListenerRegistry {
     },
   ): Promise<void>;
   audit(name: string, options: AuditOptions): Promise<AuditReport>;
-}
-export declare class RocketMQMetrics<Registry> {
-  constructor({ prometheus, register, lag, buckets }: RocketMQMetricsOptions<Registry>, measured: readonly Measured[]);
-  start(): void;
-  stop(): void;
 }
 export declare class RocketMQMetricsModule extends ConfigurableModuleClass {
   static register<Registry>(options: RocketMQMetricsModuleOptions<Registry>): DynamicModule;
@@ -11341,9 +6120,6 @@ export interface RocketMQOutboxModuleExtras {
 export interface RocketMQOutboxModuleOptions {
   readonly store: OutboxStore<never>;
   readonly relay?: RelayOptions | false;
-}
-export interface RocketMQPatternExtras extends Omit<RocketMQListenerOptions, 'topic' | 'selector' | 'listener' | 'globalEnhancers'> {
-  readonly orderly?: boolean;
 }
 export declare class RocketMQRecord<T = unknown> {
   readonly payload: T;
@@ -11564,9 +6340,6 @@ export declare class RouteTable {
   clustersOf(topic: string): readonly string[];
   get allBrokers(): readonly BrokerAddress_2[];
 }
-export interface RowsLease extends Pick<BatchLease, 'lost' | 'firstHeldAt'> {
-  readonly onIdle?: undefined;
-}
 export interface RunningConsole {
   readonly url: string;
   close(): Promise<void>;
@@ -11574,31 +6347,9 @@ export interface RunningConsole {
 export interface RuntimeListener<T = unknown> extends ListenerConfiguration {
   readonly id: string;
   readonly orderly?: boolean;
-  readonly deadLettersOf?: Setting_2<string>;
+  readonly deadLettersOf?: Setting<string>;
   readonly idempotent?: IdempotentOptions;
   readonly handler: (payload: T, context: RocketMQContext) => unknown;
-}
-export declare const SCHEDULE_TOPIC = 'SCHEDULE_TOPIC_XXXX';
-export declare const SECURITY_TOKEN = 'SecurityToken';
-export declare const SELF_TEST_TOPIC = 'SELF_TEST_TOPIC';
-export declare const SIGNATURE = 'Signature';
-export declare const STORES_RETRY_REASONS = 'storesRetryReasons';
-export declare const SYSTEM_TOPIC_PREFIX = 'rmq_sys_';
-export interface SavedLease {
-  readonly queueOffset: number;
-  readonly sinceMs: number;
-  readonly untilMs: number;
-  readonly count: number;
-  readonly isOrdered: boolean;
-  readonly isSuspended: boolean;
-  readonly isApacheClient?: boolean | undefined;
-  readonly isAcknowledged?: boolean | undefined;
-}
-export interface SavedRow {
-  readonly cursor: number;
-  readonly leases: readonly SavedLease[];
-  readonly attemptId?: string | undefined;
-  readonly copies?: readonly CopyMark[] | undefined;
 }
 export interface ScanOptions extends AdminCallLimits {
   readonly limit?: number | undefined;
@@ -11650,105 +6401,6 @@ export type SchemaOutput<S> = S extends StandardSchema<unknown, infer Output> ? 
 export interface ScopedBroker extends BrokerAddress {
   readonly cluster: string;
 }
-export declare class ScriptedPeer {
-  readonly closed: Promise<void>;
-  readonly left: Promise<void>;
-  constructor(socket: Socket);
-  static connect(port: number, host?: string): Promise<ScriptedPeer>;
-  static clingTo(port: number, host?: string): Promise<ScriptedPeer>;
-  send(...parts: readonly Uint8Array[]): Promise<void>;
-  receive(): Promise<Frame>;
-  get waiting(): number;
-  stopReading(): void;
-  resumeReading(): void;
-  close(): void;
-  reset(): void;
-}
-export declare class ScriptedProcess {
-  readonly signals: EventEmitter<[never]>;
-  readonly lines: LogLine[];
-  stdout: string;
-  stderr: string;
-  door(argv: readonly string[], env?: Readonly<Record<string, string>>): ProcessDoor;
-  line(message: string): Promise<LogLine>;
-  printed(text: string): Promise<void>;
-}
-export declare class ScriptedServer {
-  readonly port: number;
-  count: number;
-  private constructor();
-  get address(): string;
-  static listen(port?: number): Promise<ScriptedServer>;
-  accept(): Promise<ScriptedPeer>;
-  close(): Promise<void>;
-}
-export declare const SearchOffsetByTimestamp: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly timestamp: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly boundaryType: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly liteTopic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly offset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  }
->;
-export declare class SeededRandom implements Random {
-  readonly seed: number;
-  constructor(seed: number);
-  below(bound: number): number;
-  bytes(size: number): Buffer;
-}
 export interface Segment {
   readonly path: string;
   readonly baseOffset: number;
@@ -11796,163 +6448,6 @@ export interface SegmentListOptions {
 }
 export type Send<T> = (messages: readonly OutgoingMessage[]) => Promise<T>;
 export type SendAnswer = Answer_2<typeof SendMessageV2>;
-export declare class SendAnswerHeader extends WrittenHeader {
-  readonly recallHandle: string | undefined;
-  readonly queueId: number;
-  readonly queueOffset: number;
-  constructor(
-    placement: {
-      readonly queueOffset: number;
-      readonly physicalOffset: number;
-      readonly physicalOffsets?: readonly number[] | undefined;
-    },
-    sent: {
-      readonly queueId: number;
-      readonly storeHost: HostAddress;
-      readonly properties: PropertyBytes;
-    },
-    recallHandle: string | undefined,
-  );
-  get msgId(): string;
-  get transactionId(): string | undefined;
-  write(name: string, target: Buffer, at: number): number | undefined;
-}
-export declare const SendBatchMessage: CheckedCommand<
-  {
-    ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    producerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    defaultTopic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    defaultTopicQueueNums: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    sysFlag: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    bornTimestamp: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    flag: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    properties: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    reconsumeTimes: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    unitMode: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    maxReconsumeTimes: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    batch: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    msgId: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueOffset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    transactionId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    batchUniqId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    recallHandle: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    MSG_REGION: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    TRACE_ON: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
 export declare class SendFailed extends OperationFailed {
   readonly name = 'SendFailed';
   readonly [kind] = 'send-failed';
@@ -11975,142 +6470,6 @@ export type SendHeader = HeaderOf<(typeof SendMessageV2)['request']>;
 export interface SendHints {}
 export type SendInterceptor = (sending: Sending, next: (messages?: readonly OutgoingMessage[]) => Promise<unknown>) => Promise<unknown>;
 export type SendKind = 'send' | 'oneway' | 'batch' | 'request' | 'transaction';
-export declare const SendMessage: CheckedCommand<
-  {
-    ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    producerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    defaultTopic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    defaultTopicQueueNums: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    sysFlag: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    bornTimestamp: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    flag: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    properties: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    reconsumeTimes: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    unitMode: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    maxReconsumeTimes: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    batch: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    msgId: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueOffset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    transactionId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    batchUniqId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    recallHandle: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    MSG_REGION: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    TRACE_ON: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
 export declare const SendMessageV2: CheckedCommand<
   {
     ns: {
@@ -12279,278 +6638,6 @@ export declare class SendQueue {
   leave(size: number): void;
   idle(): Promise<void>;
 }
-export declare const SendReplyMessage: CheckedCommand<
-  {
-    ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    producerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    defaultTopic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    defaultTopicQueueNums: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    sysFlag: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    bornTimestamp: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    flag: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    properties: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    reconsumeTimes: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    unitMode: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    maxReconsumeTimes: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    batch: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    msgId: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueOffset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    transactionId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    batchUniqId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    recallHandle: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    MSG_REGION: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    TRACE_ON: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
-export declare const SendReplyMessageV2: CheckedCommand<
-  {
-    ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    producerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    defaultTopic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    defaultTopicQueueNums: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    sysFlag: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    bornTimestamp: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    flag: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    properties: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    reconsumeTimes: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    unitMode: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    maxReconsumeTimes: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    batch: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    msgId: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    queueOffset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    transactionId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    batchUniqId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    recallHandle: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    MSG_REGION: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    TRACE_ON: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
 export interface SendReport {
   readonly connection: string;
   readonly kind: SendKind;
@@ -12622,38 +6709,7 @@ export interface ServerParts {
   readonly sources: SettingSources;
   readonly discovery?: DiscoveryService;
 }
-export interface Service {
-  start(stopping?: AbortSignal): Promise<void>;
-  stop(deadlineMs: number): Promise<void>;
-  onFailure(listener: (reason: string) => void): void;
-}
-export declare const SetCommitlogReadMode: CheckedCommand<
-  {
-    readonly READ_AHEAD_MODE: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const SetMessageRequestMode: CheckedCommand<{}, {}>;
-export declare const SetMessageRequestModeRequestBody: Body<
-  Fielded<{
-    readonly consumerGroup: DefaultedField<string>;
-    readonly mode: DefaultedField<'POP' | 'PULL'>;
-    readonly popShareQueueNum: DefaultedField<number>;
-    readonly topic: DefaultedField<string>;
-  }>
->;
-export type SetMessageRequestModeRequestBody = BodyOf<typeof SetMessageRequestModeRequestBody>;
-export interface Setting<T> extends SettingTraits {
-  readonly fallback: T;
-  readonly doc: string;
-  readonly accepts: string;
-  parse(text: string): T | undefined;
-  print(value: T): string;
-}
+export type Setting<T extends string | number | boolean | object> = T | ((source: SettingSource) => T);
 export interface SettingSource {
   readonly get: <T>(token: Type<T> | string | symbol) => T;
 }
@@ -12661,25 +6717,23 @@ export interface SettingSources {
   readonly configured: ConfiguredListeners;
   readonly source: SettingSource;
 }
-export type SettingTable = Readonly<Record<string, Setting<any>>>;
+export type SettingTable = Readonly<Record<string, Setting_2<any>>>;
 export interface SettingTraits {
   readonly changeable?: boolean;
   readonly unit?: string;
   readonly secret?: boolean;
   readonly doubt?: (text: string) => string | undefined;
 }
-export type Setting_2<T extends string | number | boolean | object> = T | ((source: SettingSource) => T);
+export interface Setting_2<T> extends SettingTraits {
+  readonly fallback: T;
+  readonly doc: string;
+  readonly accepts: string;
+  parse(text: string): T | undefined;
+  print(value: T): string;
+}
 export type SettingsOf<T extends SettingTable> = {
-  -readonly [K in keyof T]: T[K] extends Setting<infer V> ? V : never;
+  -readonly [K in keyof T]: T[K] extends Setting_2<infer V> ? V : never;
 };
-export interface SettingsReview {
-  readonly refusals: readonly string[];
-  readonly warnings: readonly SettingsWarning[];
-}
-export interface SettingsWarning {
-  readonly message: string;
-  readonly keys: readonly string[];
-}
 export type Shape = PayloadType<unknown> | StandardSchema;
 export interface ShareFigures {
   readonly concurrency: number;
@@ -12698,23 +6752,8 @@ export interface SharedParts {
   readonly stopSignals: StopSignals;
   readonly cacheAccounts: Set<CacheAccount>;
 }
-export interface Sharing {
-  readonly clientId: string;
-  readonly queues: readonly MessageQueue[];
-  readonly clientIds: readonly string[];
-}
 export interface ShrinkOptions extends ProcedureOptions {
   readonly queues: number;
-}
-export interface SignalSource {
-  on(signal: StopSignal, listener: () => void): unknown;
-  off(signal: StopSignal, listener: () => void): unknown;
-}
-export declare class Signer {
-  isSmall(body: readonly Buffer[]): boolean;
-  verify(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): boolean;
-  sign(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): string;
-  signHeader(command: Command, header: Readonly<Record<string, unknown>>, body: readonly Buffer[], keys: Keys): string | undefined;
 }
 export declare class SimpleConsumer implements GroupConsumer {
   readonly startedAt: number;
@@ -12749,7 +6788,7 @@ export interface SimpleConsumerParts extends Omit<PopSourceParts, 'firstQueues' 
   readonly trace: TraceSource;
 }
 export interface SimpleConsumerSettings extends Pick<PushConsumerOptions, 'group' | 'subscriptions'> {
-  readonly consumeFromWhere: ConsumeFromWhere_2;
+  readonly consumeFromWhere: ConsumeFromWhere;
   readonly consumeTimestamp: number | undefined;
   readonly invisibleTimeMs: number;
   readonly orderly: boolean;
@@ -12843,7 +6882,6 @@ export interface StartOptions extends ConsoleOptions {
 }
 export type StartTurn = (step: 'prepared' | 'joined') => Promise<boolean>;
 export type StartupMode = 'fail' | 'retry' | 'background';
-export type StopSignal = 'SIGTERM' | 'SIGINT';
 export declare class StopSignals {
   constructor(flush: () => void, clock: Pick<Clock, 'nextTurn'>);
   observe(observer: () => void): () => void;
@@ -13009,111 +7047,6 @@ export declare const SubscriptionGroupConfig: Body<
   }>
 >;
 export type SubscriptionGroupConfig = BodyOf<typeof SubscriptionGroupConfig>;
-export declare const SubscriptionGroupList: Body<
-  Fielded<{
-    readonly groupConfigList: DefaultedField<
-      readonly Fielded<{
-        readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-        readonly brokerId: DefaultedField<number>;
-        readonly consumeBroadcastEnable: DefaultedField<boolean>;
-        readonly consumeEnable: DefaultedField<boolean>;
-        readonly consumeFromMinEnable: DefaultedField<boolean>;
-        readonly consumeMessageOrderly: DefaultedField<boolean>;
-        readonly consumeTimeoutMinute: DefaultedField<number>;
-        readonly groupName: DefaultedField<string>;
-        readonly groupRetryPolicy: DefaultedField<
-          Fielded<{
-            readonly customizedRetryPolicy: BodyField<
-              Fielded<{
-                readonly next: DefaultedField<readonly number[]>;
-              }>
-            >;
-            readonly exponentialRetryPolicy: BodyField<
-              Fielded<{
-                readonly initial: DefaultedField<number>;
-                readonly max: DefaultedField<number>;
-                readonly multiplier: DefaultedField<number>;
-              }>
-            >;
-            readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
-          }>
-        >;
-        readonly groupSysFlag: DefaultedField<number>;
-        readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
-        readonly retryMaxTimes: DefaultedField<number>;
-        readonly retryQueueNums: DefaultedField<number>;
-        readonly subscriptionDataSet: BodyField<
-          readonly Fielded<{
-            readonly expression: DefaultedField<string>;
-            readonly expressionType: DefaultedField<string>;
-            readonly topic: DefaultedField<string>;
-            readonly version: DefaultedField<number>;
-          }>[]
-        >;
-        readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
-      }>[]
-    >;
-  }>
->;
-export type SubscriptionGroupList = BodyOf<typeof SubscriptionGroupList>;
-export declare const SubscriptionGroupWrapper: Body<
-  Fielded<{
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly forbiddenTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<string, number>>>;
-    readonly subscriptionGroupTable: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-          readonly brokerId: DefaultedField<number>;
-          readonly consumeBroadcastEnable: DefaultedField<boolean>;
-          readonly consumeEnable: DefaultedField<boolean>;
-          readonly consumeFromMinEnable: DefaultedField<boolean>;
-          readonly consumeMessageOrderly: DefaultedField<boolean>;
-          readonly consumeTimeoutMinute: DefaultedField<number>;
-          readonly groupName: DefaultedField<string>;
-          readonly groupRetryPolicy: DefaultedField<
-            Fielded<{
-              readonly customizedRetryPolicy: BodyField<
-                Fielded<{
-                  readonly next: DefaultedField<readonly number[]>;
-                }>
-              >;
-              readonly exponentialRetryPolicy: BodyField<
-                Fielded<{
-                  readonly initial: DefaultedField<number>;
-                  readonly max: DefaultedField<number>;
-                  readonly multiplier: DefaultedField<number>;
-                }>
-              >;
-              readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
-            }>
-          >;
-          readonly groupSysFlag: DefaultedField<number>;
-          readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
-          readonly retryMaxTimes: DefaultedField<number>;
-          readonly retryQueueNums: DefaultedField<number>;
-          readonly subscriptionDataSet: BodyField<
-            readonly Fielded<{
-              readonly expression: DefaultedField<string>;
-              readonly expressionType: DefaultedField<string>;
-              readonly topic: DefaultedField<string>;
-              readonly version: DefaultedField<number>;
-            }>[]
-          >;
-          readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>
->;
-export type SubscriptionGroupWrapper = BodyOf<typeof SubscriptionGroupWrapper>;
 export interface SurveyParts {
   readonly group: string;
   readonly clientId: string;
@@ -13123,52 +7056,7 @@ export interface SurveyParts {
   readonly clock: Clock;
   readonly logger: Logger;
 }
-export declare const SuspendConsumer: CheckedCommand<{}, {}>;
-export declare const SwitchTimerEngine: CheckedCommand<
-  {
-    readonly E_T: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const SyncStateSet: Body<
-  Fielded<{
-    readonly syncStateSet: DefaultedField<readonly number[]>;
-    readonly syncStateSetEpoch: DefaultedField<number>;
-  }>
->;
-export type SyncStateSet = BodyOf<typeof SyncStateSet>;
-export declare const SysFlag: {
-  readonly COMPRESSED: 1;
-  readonly MULTI_TAGS: 2;
-  readonly TRANSACTION_PREPARED: 4;
-  readonly TRANSACTION_COMMIT: 8;
-  readonly TRANSACTION_ROLLBACK: 12;
-  readonly BORN_HOST_V6: 16;
-  readonly STORE_HOST_V6: 32;
-  readonly NEED_UNWRAP: 64;
-  readonly INNER_BATCH: 128;
-  readonly COMPRESSION_LZ4: number;
-  readonly COMPRESSION_ZSTD: number;
-  readonly COMPRESSION_ZLIB: number;
-};
-export declare class SystemClock implements Clock {
-  now(): number;
-  monotonic(): number;
-  after(delayMs: number, callback: () => void, kind?: 'timeout'): Timer;
-  nextTurn(callback: () => void): void;
-}
-export declare const TIMER_TOPIC = 'rmq_sys_wheel_timer';
-export declare const TRACE_TOPIC = 'RMQ_SYS_TRACE_TOPIC';
-export declare const TRANSACTION_GROUP = 'CID_RMQ_SYS_TRANS';
-export declare const TRANSIENT_PREFIX = '__RMQ.TRANSIENT.';
-export declare const TRANS_CHECK_MAX_TIME_TOPIC = 'TRANS_CHECK_MAX_TIME_TOPIC';
-export declare const TRANS_HALF_TOPIC = 'RMQ_SYS_TRANS_HALF_TOPIC';
-export declare const TRANS_OP_HALF_TOPIC = 'RMQ_SYS_TRANS_OP_HALF_TOPIC';
-export interface TableGate extends TopicListener_2 {
+export interface TableGate extends TopicListener {
   copied(): Promise<void>;
   queueEndsCopied(): Promise<void>;
   aligned(): Promise<void>;
@@ -13194,7 +7082,6 @@ export interface TakeBackupOptions extends BackupOptions {
 }
 export type Target = 'any' | ((queues: readonly MessageQueue[]) => MessageQueue | undefined);
 export type Task = () => Promise<void>;
-export type Terminal = Pick<ProcessDoor, 'stdout' | 'stderr' | 'signals'>;
 export interface Timeline {
   readonly events: Clock;
   readonly upkeep: Clock;
@@ -13206,28 +7093,6 @@ export interface Timeline {
 export interface Timer {
   cancel(): void;
 }
-export declare const TimerMetricsSerializeWrapper: Body<
-  Fielded<{
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly timingCount: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly count: DefaultedField<number>;
-          readonly timeStamp: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>
->;
-export type TimerMetricsSerializeWrapper = BodyOf<typeof TimerMetricsSerializeWrapper>;
-export type Timer_2 = ReturnType<Clock_2['after']>;
 export declare class TlsClient {
   constructor(options: TlsClientOptions, files: FileSystem, names?: Readonly<Record<'ca' | 'servername', string>>);
   secure(socket: Socket, host: string): Promise<TLSSocket>;
@@ -13280,34 +7145,6 @@ export declare class TopicAdmin {
   groupsAt(topic: string, address: string, limits?: AdminCallLimits): Promise<readonly string[]>;
   brokersOf(topic: string, limits?: AdminCallLimits): Promise<readonly string[]>;
 }
-export declare const TopicChanges: Body<
-  Fielded<{
-    readonly changed: DefaultedField<readonly string[]>;
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly topicConfigTable: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          attributes: DefaultedField<ReadonlyMap<string, string>>;
-          order: DefaultedField<boolean>;
-          perm: DefaultedField<number>;
-          readQueueNums: DefaultedField<number>;
-          topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-          topicName: DefaultedField<string>;
-          topicSysFlag: DefaultedField<number>;
-          writeQueueNums: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>
->;
-export type TopicChanges = BodyOf<typeof TopicChanges>;
 export declare const TopicConfig: Body<
   Fielded<{
     attributes: DefaultedField<ReadonlyMap<string, string>>;
@@ -13321,149 +7158,6 @@ export declare const TopicConfig: Body<
   }>
 >;
 export type TopicConfig = BodyOf<typeof TopicConfig>;
-export declare const TopicConfigAndMappingSerializeWrapper: Body<
-  Fielded<{
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly mappingDataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly topicConfigTable: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          attributes: DefaultedField<ReadonlyMap<string, string>>;
-          order: DefaultedField<boolean>;
-          perm: DefaultedField<number>;
-          readQueueNums: DefaultedField<number>;
-          topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-          topicName: DefaultedField<string>;
-          topicSysFlag: DefaultedField<number>;
-          writeQueueNums: DefaultedField<number>;
-        }>
-      >
-    >;
-    readonly topicQueueMappingDetailMap: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly bname: BodyField<string>;
-          readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-          readonly dirty: DefaultedField<boolean>;
-          readonly epoch: DefaultedField<number>;
-          readonly scope: DefaultedField<string>;
-          readonly topic: BodyField<string>;
-          readonly totalQueues: DefaultedField<number>;
-          readonly hostedQueues: DefaultedField<
-            ReadonlyMap<
-              number,
-              readonly Fielded<{
-                readonly bname: BodyField<string>;
-                readonly endOffset: DefaultedField<number>;
-                readonly gen: DefaultedField<number>;
-                readonly logicOffset: DefaultedField<number>;
-                readonly queueId: DefaultedField<number>;
-                readonly startOffset: DefaultedField<number>;
-                readonly timeOfEnd: DefaultedField<number>;
-                readonly timeOfStart: DefaultedField<number>;
-              }>[]
-            >
-          >;
-        }>
-      >
-    >;
-    readonly topicQueueMappingInfoMap: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          bname: BodyField<string>;
-          currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-          dirty: DefaultedField<boolean>;
-          epoch: DefaultedField<number>;
-          scope: DefaultedField<string>;
-          topic: BodyField<string>;
-          totalQueues: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>
->;
-export type TopicConfigAndMappingSerializeWrapper = BodyOf<typeof TopicConfigAndMappingSerializeWrapper>;
-export declare const TopicConfigAndQueueMapping: Body<
-  Fielded<{
-    readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-    readonly order: DefaultedField<boolean>;
-    readonly perm: DefaultedField<number>;
-    readonly readQueueNums: DefaultedField<number>;
-    readonly topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-    readonly topicName: DefaultedField<string>;
-    readonly topicSysFlag: DefaultedField<number>;
-    readonly writeQueueNums: DefaultedField<number>;
-    readonly mappingDetail: BodyField<
-      Fielded<{
-        readonly bname: BodyField<string>;
-        readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-        readonly dirty: DefaultedField<boolean>;
-        readonly epoch: DefaultedField<number>;
-        readonly scope: DefaultedField<string>;
-        readonly topic: BodyField<string>;
-        readonly totalQueues: DefaultedField<number>;
-        readonly hostedQueues: DefaultedField<
-          ReadonlyMap<
-            number,
-            readonly Fielded<{
-              readonly bname: BodyField<string>;
-              readonly endOffset: DefaultedField<number>;
-              readonly gen: DefaultedField<number>;
-              readonly logicOffset: DefaultedField<number>;
-              readonly queueId: DefaultedField<number>;
-              readonly startOffset: DefaultedField<number>;
-              readonly timeOfEnd: DefaultedField<number>;
-              readonly timeOfStart: DefaultedField<number>;
-            }>[]
-          >
-        >;
-      }>
-    >;
-  }>
->;
-export type TopicConfigAndQueueMapping = BodyOf<typeof TopicConfigAndQueueMapping>;
-export declare const TopicConfigSerializeWrapper: Body<
-  Fielded<{
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly topicConfigTable: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          attributes: DefaultedField<ReadonlyMap<string, string>>;
-          order: DefaultedField<boolean>;
-          perm: DefaultedField<number>;
-          readQueueNums: DefaultedField<number>;
-          topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-          topicName: DefaultedField<string>;
-          topicSysFlag: DefaultedField<number>;
-          writeQueueNums: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>
->;
-export type TopicConfigSerializeWrapper = BodyOf<typeof TopicConfigSerializeWrapper>;
 export interface TopicDefaults {
   readonly createTopicKey: string;
   readonly defaultTopicQueueNums: number;
@@ -13499,30 +7193,14 @@ export interface TopicDeletionsOptions {
   readonly queues: QueueTable;
   readonly addedOffset: () => number;
 }
-export type TopicFilterType = (typeof topicFilterTypes)[number];
 export type TopicKind = 'normal' | 'retry' | 'dead-letter' | 'system';
-export declare const TopicList: Body<
-  Fielded<{
-    readonly brokerAddr: BodyField<string>;
-    readonly topicList: DefaultedField<readonly string[]>;
-  }>
->;
-export type TopicList = BodyOf<typeof TopicList>;
-export declare function TopicListener<In, Out, Reply>(
-  topic: TopicRef<In, Out, Reply>,
-  options: Batched<TopicListenerOptions>,
-): TopicMethodDecorator<Out[], unknown>;
-export declare function TopicListener<In, Out, Reply, ReplyIn = unknown>(
-  topic: TopicRef<In, Out, Reply, Undeclared, ReplyIn>,
-  options: TopicListenerOptions,
-): TopicMethodDecorator<Out, Returned<Reply, ReplyIn>>;
-export type TopicListenerOptions = Omit<RocketMQListenerOptions, 'topic' | 'selector' | 'codec'>;
-export interface TopicListener_2 {
+export interface TopicListener {
   beforeQueue(record: Destination_2): Promise<void> | undefined;
   beforeMarker?(tables: readonly string[], physicalOffset: number): Promise<void> | undefined;
   beforeDeletion(topic: string): Promise<void> | undefined;
   afterDeletion?(): Promise<void> | undefined;
 }
+export type TopicListenerOptions = Omit<RocketMQListenerOptions, 'topic' | 'selector' | 'codec'>;
 export type TopicMethod<Payload, Reply> = (
   payload: Payload,
   ...more: never[]
@@ -13544,86 +7222,6 @@ export type TopicProvisioning = 'create' | 'check' | 'off';
 export interface TopicQueue extends TopicOffset {
   readonly queue: MessageQueue;
 }
-export declare const TopicQueueMappingDetail: Body<
-  Fielded<{
-    readonly bname: BodyField<string>;
-    readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-    readonly dirty: DefaultedField<boolean>;
-    readonly epoch: DefaultedField<number>;
-    readonly scope: DefaultedField<string>;
-    readonly topic: BodyField<string>;
-    readonly totalQueues: DefaultedField<number>;
-    readonly hostedQueues: DefaultedField<
-      ReadonlyMap<
-        number,
-        readonly Fielded<{
-          readonly bname: BodyField<string>;
-          readonly endOffset: DefaultedField<number>;
-          readonly gen: DefaultedField<number>;
-          readonly logicOffset: DefaultedField<number>;
-          readonly queueId: DefaultedField<number>;
-          readonly startOffset: DefaultedField<number>;
-          readonly timeOfEnd: DefaultedField<number>;
-          readonly timeOfStart: DefaultedField<number>;
-        }>[]
-      >
-    >;
-  }>
->;
-export type TopicQueueMappingDetail = BodyOf<typeof TopicQueueMappingDetail>;
-export declare const TopicQueueMappingInfo: Body<
-  Fielded<{
-    bname: BodyField<string>;
-    currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-    dirty: DefaultedField<boolean>;
-    epoch: DefaultedField<number>;
-    scope: DefaultedField<string>;
-    topic: BodyField<string>;
-    totalQueues: DefaultedField<number>;
-  }>
->;
-export type TopicQueueMappingInfo = BodyOf<typeof TopicQueueMappingInfo>;
-export declare const TopicQueueMappingSerializeWrapper: Body<
-  Fielded<{
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly topicQueueMappingInfoMap: BodyField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly bname: BodyField<string>;
-          readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-          readonly dirty: DefaultedField<boolean>;
-          readonly epoch: DefaultedField<number>;
-          readonly scope: DefaultedField<string>;
-          readonly topic: BodyField<string>;
-          readonly totalQueues: DefaultedField<number>;
-          readonly hostedQueues: DefaultedField<
-            ReadonlyMap<
-              number,
-              readonly Fielded<{
-                readonly bname: BodyField<string>;
-                readonly endOffset: DefaultedField<number>;
-                readonly gen: DefaultedField<number>;
-                readonly logicOffset: DefaultedField<number>;
-                readonly queueId: DefaultedField<number>;
-                readonly startOffset: DefaultedField<number>;
-                readonly timeOfEnd: DefaultedField<number>;
-                readonly timeOfStart: DefaultedField<number>;
-              }>[]
-            >
-          >;
-        }>
-      >
-    >;
-  }>
->;
-export type TopicQueueMappingSerializeWrapper = BodyOf<typeof TopicQueueMappingSerializeWrapper>;
 export interface TopicRef<In = unknown, Out = In, Reply = unknown, Type extends TopicType = Undeclared, ReplyIn = unknown> {
   readonly topic: string;
   readonly tag: string | undefined;
@@ -13678,21 +7276,6 @@ export interface TopicSettings {
   readonly order?: boolean;
   readonly attributes?: ReadonlyMap<string, string>;
 }
-export declare const TopicStatsTable: Body<
-  Fielded<{
-    readonly offsetTable: DefaultedField<
-      QueueEntries<
-        Fielded<{
-          readonly lastUpdateTimestamp: DefaultedField<number>;
-          readonly maxOffset: DefaultedField<number>;
-          readonly minOffset: DefaultedField<number>;
-        }>
-      >
-    >;
-    readonly topicPutTps: DefaultedField<number>;
-  }>
->;
-export type TopicStatsTable = BodyOf<typeof TopicStatsTable>;
 export interface TopicSummary {
   readonly topic: string;
   readonly kind: TopicKind;
@@ -13703,10 +7286,6 @@ export interface TopicSummary {
     readonly config: TopicConfig;
   }[];
 }
-export declare const TopicSysFlag: {
-  readonly UNIT: 1;
-  readonly UNIT_SUB: 2;
-};
 export type TopicType = (typeof topicTypes)[number];
 export interface TopicTypes<In, Out, Reply, ReplyIn> {
   readonly send?: (payload: In) => void;
@@ -13785,97 +7364,6 @@ export interface TracingSpan {
   recordException(error: Error): void;
   end(): void;
 }
-export declare const TrackCall: CheckedCommand<
-  {
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly messages: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly step: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly crashesMax: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly mayWait: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly outcome: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly crashCount: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly needsIsolation: {
-      kind: Kind<boolean>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly isBusy: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly limits: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly quietMs: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lingerMs: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly isConvicted: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly hasDeadLetter: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly isSearchOver: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  }
->;
 export declare class TransactionAdmin {
   protected constructor();
   open(options?: WaitingOptions): Promise<MessagePage<OpenTransaction>>;
@@ -13920,10 +7408,10 @@ export interface TransactionListener<A = unknown> {
 }
 export interface TransactionListenerOptions<In = unknown, Out = In> {
   readonly name?: string;
-  readonly topic?: Setting_2<string> | TopicRef<In, Out>;
-  readonly tag?: Setting_2<string>;
+  readonly topic?: Setting<string> | TopicRef<In, Out>;
+  readonly tag?: Setting<string>;
   readonly codec?: Codec;
-  readonly connection?: Setting_2<string>;
+  readonly connection?: Setting<string>;
 }
 export declare const TransactionListener_2: <In, Out>(
   options?: TransactionListenerOptions<In, Out>,
@@ -13936,27 +7424,6 @@ export interface TransactionMessage<T = unknown> {
   readonly properties: ReadonlyMap<string, string>;
   readonly payload: T;
 }
-export declare const TransactionMetricsSerializeWrapper: Body<
-  Fielded<{
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly transactionCount: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly count: DefaultedField<number>;
-          readonly timeStamp: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>
->;
-export type TransactionMetricsSerializeWrapper = BodyOf<typeof TransactionMetricsSerializeWrapper>;
 export interface TransactionOptions {
   readonly listener?: string;
 }
@@ -14015,27 +7482,10 @@ export interface TransactionTrace extends OfTopic, Labelled {
   readonly state: 'commit' | 'rollback' | 'unknown';
   readonly fromCheck: boolean;
 }
-export type TransactionType = 'none' | 'prepared' | 'commit' | 'rollback';
 export interface TransactionalMessage<In = unknown> extends Omit<MessageOptions, keyof DelayOptions | 'priority' | 'messageId'> {
   readonly destination: Destination<In, unknown, 'transaction'>;
   readonly payload: PayloadOrRecord<In>;
 }
-export declare const TriggerDeleteFiles: CheckedCommand<{}, {}>;
-export declare const TriggerLiteDispatch: CheckedCommand<
-  {
-    readonly group: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly clientId: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export type TurnClock = Pick<Clock, 'nextTurn'>;
 export interface TypeOrmDataSource<Manager extends TypeOrmManager> {
   transaction<T>(work: (manager: Manager) => Promise<T>): Promise<T>;
@@ -14045,79 +7495,6 @@ export interface TypeOrmManager {
 }
 export type UncheckedOptions<Type, Options> = [options?: Options | (Type extends TopicType ? undefined : NonNullable<unknown> | null)];
 export type Undeclared = any;
-export declare class UniqueIdGenerator {
-  constructor(source: UniqueIdSource, nowMs: () => number);
-  next(): string;
-}
-export interface UniqueIdParts extends UniqueIdSource {
-  readonly sinceMonthStartMs: number;
-  readonly counter: number;
-}
-export interface UniqueIdSource {
-  readonly ip: Buffer;
-  readonly pid: number;
-  readonly salt: number;
-}
-export declare const UnlockBatchMq: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const UnlockBatchRequestBody: Body<
-  Fielded<{
-    clientId: DefaultedField<string>;
-    consumerGroup: DefaultedField<string>;
-    masterEpoch: BodyField<number>;
-    mqSet: DefaultedField<readonly MessageQueue[]>;
-    onlyThisBroker: DefaultedField<boolean>;
-  }>
->;
-export type UnlockBatchRequestBody = BodyOf<typeof UnlockBatchRequestBody>;
-export declare const UnregisterBroker: CheckedCommand<
-  {
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerAddr: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly clusterName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly brokerId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
 export declare const UnregisterClient: CheckedCommand<
   {
     readonly ns: {
@@ -14163,297 +7540,6 @@ export declare const UnregisterClient: CheckedCommand<
   },
   {}
 >;
-export declare const UpdateAndCreateStaticTopic: CheckedCommand<
-  {
-    ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    defaultTopic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readQueueNums: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    writeQueueNums: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    perm: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    topicFilterType: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    topicSysFlag: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    order: {
-      kind: Kind<boolean>;
-      optional: false;
-      short: string | undefined;
-    };
-    attributes: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    force: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const UpdateAndCreateSubscriptiongroup: CheckedCommand<{}, {}>;
-export declare const UpdateAndCreateSubscriptiongroupList: CheckedCommand<{}, {}>;
-export declare const UpdateAndCreateTopic: CheckedCommand<
-  {
-    ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    defaultTopic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readQueueNums: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    writeQueueNums: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    perm: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    topicFilterType: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    topicSysFlag: {
-      kind: Kind<number>;
-      optional: true;
-      short: string | undefined;
-    };
-    order: {
-      kind: Kind<boolean>;
-      optional: false;
-      short: string | undefined;
-    };
-    attributes: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    force: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const UpdateAndCreateTopicList: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const UpdateAndGetGroupForbidden: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly group: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly readable: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const UpdateBrokerConfig: CheckedCommand<{}, {}>;
-export declare const UpdateColdDataFlowCtrConfig: CheckedCommand<{}, {}>;
-export declare const UpdateConsumerOffset: CheckedCommand<
-  {
-    readonly ns: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly nsd: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly bname: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly oway: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly lo: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly consumerGroup: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly topic: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly queueId: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly commitOffset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly ifAbsent: {
-      kind: Kind<boolean>;
-      optional: true;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const UpdateControllerConfig: CheckedCommand<{}, {}>;
-export declare const UpdateNamesrvConfig: CheckedCommand<{}, {}>;
 export declare class UserAdmin {
   protected constructor();
   create(user: UserSettings, target?: AdminTarget, limits?: AdminCallLimits): Promise<void>;
@@ -14485,14 +7571,6 @@ export declare const UserInfo: Body<
   }>
 >;
 export type UserInfo = BodyOf<typeof UserInfo>;
-export declare const UserList: Body<
-  readonly Fielded<{
-    readonly password: BodyField<string>;
-    readonly userStatus: BodyField<string>;
-    readonly userType: BodyField<string>;
-    readonly username: BodyField<string>;
-  }>[]
->;
 export interface UserReading extends AdminCallLimits {
   readonly omitPasswords?: boolean;
 }
@@ -14502,71 +7580,16 @@ export interface UserSettings {
   readonly userType?: 'Super' | 'Normal';
   readonly userStatus?: 'enable' | 'disable';
 }
-export declare const VALUE_END = '\u0002';
-export declare const VERSION = 479;
 export type ValueOf<F> = F extends {
-  readonly kind: BodyKind<infer T>;
-}
-  ? T
-  : never;
-export type ValueOf_2<F> = F extends {
   readonly kind: Kind<infer T>;
 }
   ? T
   : never;
-export declare const VersionGate: {
-  readonly REGISTER_BODY: 37;
-  readonly MAX_RECONSUME_TIMES: 121;
-  readonly UNKNOWN_LANGUAGES: 232;
-  readonly SQL92: 232;
-  readonly OPTIONAL_RECONSUME_LIMIT: 399;
-  readonly SIGNS_UNIQUE_KEY_QUERY: 400;
-  readonly STANDARD_ROUTE: 401;
-  readonly MAPPING_IN_REGISTRATION: 413;
-  readonly TIMERS: 413;
-  readonly SEARCH_BOUNDARY: 413;
-  readonly OFFSET_QUERY_ERRORS: 413;
-  readonly POP_CONSUMERS: 439;
-  readonly GO_AWAY: 475;
-};
-export declare const ViewBrokerStatsData: CheckedCommand<
-  {
-    readonly statsName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-    readonly statsKey: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare const ViewMessageById: CheckedCommand<
-  {
-    readonly topic: {
-      kind: Kind<string>;
-      optional: true;
-      short: string | undefined;
-    };
-    readonly offset: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {}
->;
-export declare class VirtualClock implements Clock_2 {
-  now(): number;
-  monotonic(): number;
-  after(delayMs: number, callback: () => void, kind?: 'timeout'): Timer_2;
-  nextTurn(callback: () => void): void;
-  end(): void;
-  advance(ms: number, settled?: () => Promise<void>): Promise<void>;
+export type ValueOf_2<F> = F extends {
+  readonly kind: BodyKind<infer T>;
 }
+  ? T
+  : never;
 export interface WaitOptions {
   readonly timeoutMs?: number;
 }
@@ -14585,24 +7608,7 @@ export interface WaitingRequest {
 export interface WarningOptions {
   readonly silencedWarnings?: readonly (typeof NAMES)[number][];
 }
-export declare const WhoConsumeTheMessage: CheckedCommand<{}, {}>;
 export interface WholeBrokerParts {}
-export declare const WipeWritePermOfBroker: CheckedCommand<
-  {
-    readonly brokerName: {
-      kind: Kind<string>;
-      optional: false;
-      short: string | undefined;
-    };
-  },
-  {
-    readonly wipeTopicCount: {
-      kind: Kind<number>;
-      optional: false;
-      short: string | undefined;
-    };
-  }
->;
 export type WithDefaults = Required<Pick<RocketMQModuleOptions, 'defaults'>>;
 export interface WithNotices {
   readonly notices?: readonly ResultNotice[];
@@ -14621,9 +7627,6 @@ export declare class Words {
   equals(expected: Words, from: number, to: number): boolean;
   copy(target: Words, at: number, from: number, to: number): number;
 }
-export declare abstract class WrittenHeader {
-  abstract write(name: string, target: Buffer, at: number): number | undefined;
-}
 export declare class ZeroFiller {
   protected constructor();
   advance(end: number): void;
@@ -14631,69 +7634,51 @@ export declare class ZeroFiller {
   stop(): Promise<void>;
   resume(): void;
 }
-export declare function ackBits(startOffset: number, queueOffsets: readonly number[]): Buffer;
-export declare function ackedOffsets({ so, b }: { readonly so: number; readonly b: Buffer }): number[];
-export declare function acrossBrokers<B extends BrokerAddress, T>(
-  brokers: readonly B[],
-  ask: (broker: B) => Promise<readonly T[]>,
-): Promise<ClusterResult<T>>;
-export declare const allBodies: readonly Body<any>[];
-export declare const allCommands: readonly Command[];
 export declare function allocateByConfig(listed: readonly MessageQueue[]): AllocateFunction;
 export declare function allocateByConsistentHash(virtualNodes?: number): AllocateFunction;
 export declare function allocateByMachineRoom(rooms: Iterable<string>): AllocateFunction;
 export declare function allocateNearby(inner: AllocateStrategy, rooms: MachineRooms): AllocateFunction;
-export declare function appendProperty(text: string, name: string, value: string): string;
 export declare function assertConfirmed({
   status,
   queue,
 }: Pick<SendResult, 'status'> & {
   readonly queue?: MessageQueue;
 }): void;
-export declare function attemptOf(message: Pick<ReceivedMessage, 'reconsumeTimes'> & Partial<Pick<ReceivedMessage, 'queue'>>): number;
-export declare function backlogOf({ brokerOffset, consumerOffset, pullOffset, doneCount }: OffsetWrapper): {
-  lag: number;
-  inFlight: number;
-};
-export declare function batchItemSize(item: BatchItem): number;
-export declare function birthTimeOf(id: UniqueIdParts, nowMs: number): number;
-export declare function bool(fallback: boolean, doc: string, traits?: SettingTraits): Setting<boolean>;
-export declare const boolean: Kind<boolean>;
 export declare const brand: unique symbol;
 export declare const brand_2: unique symbol;
 export declare const brand_3: unique symbol;
 export declare const brand_4: unique symbol;
 export declare const brokerSettings: {
-  readonly authenticationEnabled: Setting<boolean>;
-  readonly authorizationEnabled: Setting<boolean>;
-  readonly initAuthenticationUser: Setting<string>;
-  readonly innerClientAuthenticationCredentials: Setting<string>;
-  readonly innerClientAlternateSecretKey: Setting<string>;
-  readonly authConfigPath: Setting<string>;
-  readonly authenticationWhitelist: Setting<string>;
-  readonly authorizationWhitelist: Setting<string>;
-  readonly loginTimeout: Setting<number>;
-  readonly loginFrameSizeMax: Setting<number>;
-  readonly loginRequestsMax: Setting<number>;
-  readonly 'tls.server.mode': Setting<'disabled' | 'enforcing' | 'permissive'>;
-  readonly 'tls.config.file': Setting<string>;
-  readonly 'tls.server.certPath': Setting<string>;
-  readonly 'tls.server.keyPath': Setting<string>;
-  readonly 'tls.server.keyPassword': Setting<string>;
-  readonly 'tls.server.need.client.auth': Setting<'none' | 'optional' | 'require'>;
-  readonly 'tls.server.authClient': Setting<boolean>;
-  readonly 'tls.server.trustCertPath': Setting<string>;
-  readonly useTLS: Setting<boolean | undefined>;
-  readonly 'tls.enable': Setting<boolean | undefined>;
-  readonly 'tls.client.certPath': Setting<string>;
-  readonly 'tls.client.keyPath': Setting<string>;
-  readonly 'tls.client.keyPassword': Setting<string>;
-  readonly 'tls.client.authServer': Setting<boolean>;
-  readonly 'tls.client.trustCertPath': Setting<string>;
-  readonly 'tls.client.serverName': Setting<string>;
-  readonly 'tls.ciphers': Setting<string>;
-  readonly 'tls.protocols': Setting<string>;
-  readonly storePathRootDir: Setting<string>;
+  readonly authenticationEnabled: Setting_2<boolean>;
+  readonly authorizationEnabled: Setting_2<boolean>;
+  readonly initAuthenticationUser: Setting_2<string>;
+  readonly innerClientAuthenticationCredentials: Setting_2<string>;
+  readonly innerClientAlternateSecretKey: Setting_2<string>;
+  readonly authConfigPath: Setting_2<string>;
+  readonly authenticationWhitelist: Setting_2<string>;
+  readonly authorizationWhitelist: Setting_2<string>;
+  readonly loginTimeout: Setting_2<number>;
+  readonly loginFrameSizeMax: Setting_2<number>;
+  readonly loginRequestsMax: Setting_2<number>;
+  readonly 'tls.server.mode': Setting_2<'disabled' | 'enforcing' | 'permissive'>;
+  readonly 'tls.config.file': Setting_2<string>;
+  readonly 'tls.server.certPath': Setting_2<string>;
+  readonly 'tls.server.keyPath': Setting_2<string>;
+  readonly 'tls.server.keyPassword': Setting_2<string>;
+  readonly 'tls.server.need.client.auth': Setting_2<'none' | 'optional' | 'require'>;
+  readonly 'tls.server.authClient': Setting_2<boolean>;
+  readonly 'tls.server.trustCertPath': Setting_2<string>;
+  readonly useTLS: Setting_2<boolean | undefined>;
+  readonly 'tls.enable': Setting_2<boolean | undefined>;
+  readonly 'tls.client.certPath': Setting_2<string>;
+  readonly 'tls.client.keyPath': Setting_2<string>;
+  readonly 'tls.client.keyPassword': Setting_2<string>;
+  readonly 'tls.client.authServer': Setting_2<boolean>;
+  readonly 'tls.client.trustCertPath': Setting_2<string>;
+  readonly 'tls.client.serverName': Setting_2<string>;
+  readonly 'tls.ciphers': Setting_2<string>;
+  readonly 'tls.protocols': Setting_2<string>;
+  readonly storePathRootDir: Setting_2<string>;
   readonly storePathCommitLog: {
     readonly changeable?: boolean;
     readonly unit?: string;
@@ -14706,189 +7691,187 @@ export declare const brokerSettings: {
     readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
     readonly parse: (path: string) => string | undefined;
   };
-  readonly mappedFileSizeCommitLog: Setting<number>;
-  readonly mappedFileSizeConsumeQueue: Setting<number>;
-  readonly messageIndexEnable: Setting<boolean>;
-  readonly maxHashSlotNum: Setting<number>;
-  readonly maxIndexNum: Setting<number>;
-  readonly maxMsgsNumBatch: Setting<number>;
-  readonly defaultQueryMaxNum: Setting<number>;
-  readonly flushDiskType: Setting<'ASYNC_FLUSH' | 'SYNC_FLUSH'>;
-  readonly flushCommitLogLeastPages: Setting<number>;
-  readonly flushCommitLogThoroughInterval: Setting<number>;
-  readonly syncFlushTimeout: Setting<number>;
-  readonly flushConsumeQueueLeastPages: Setting<number>;
-  readonly flushConsumeQueueThoroughInterval: Setting<number>;
-  readonly osPageCacheBusyTimeOutMills: Setting<number>;
-  readonly maxMessageSize: Setting<number>;
-  readonly maxTransferBytesOnMessageInMemory: Setting<number>;
-  readonly maxTransferCountOnMessageInMemory: Setting<number>;
-  readonly maxTransferBytesOnMessageInDisk: Setting<number>;
-  readonly maxTransferCountOnMessageInDisk: Setting<number>;
-  readonly accessMessageInMemoryMaxRatio: Setting<number>;
-  readonly maxFilterMessageSize: Setting<number>;
-  readonly fileReservedTime: Setting<number>;
-  readonly deleteWhen: Setting<string>;
-  readonly cleanResourceInterval: Setting<number>;
-  readonly deleteFileBatchMax: Setting<number>;
-  readonly deleteCommitLogFilesInterval: Setting<number>;
-  readonly deleteConsumeQueueFilesInterval: Setting<number>;
-  readonly redeleteHangedFileInterval: Setting<number>;
-  readonly diskMaxUsedSpaceRatio: Setting<number>;
-  readonly diskSpaceCleanForciblyRatio: Setting<number>;
-  readonly diskSpaceWarningLevelRatio: Setting<number>;
-  readonly diskSpaceAmpleSize: Setting<number>;
-  readonly cleanFileForciblyEnable: Setting<boolean>;
-  readonly skipDamagedMessages: Setting<boolean>;
-  readonly storeSuspectHoldTime: Setting<number>;
-  readonly scrubBytesPerSecond: Setting<number>;
-  readonly scrubInterval: Setting<number>;
-  readonly checkCRCOnRecover: Setting<boolean>;
-  readonly enabledAppendPropCRC: Setting<boolean>;
-  readonly messageDelayLevel: Setting<string>;
-  readonly readUnCommitted: Setting<boolean>;
-  readonly haAllowedAddresses: Setting<string>;
-  readonly haTlsEnable: Setting<boolean>;
-  readonly haMasterAddress: Setting<string>;
-  readonly haSendHeartbeatInterval: Setting<number>;
-  readonly haHousekeepingInterval: Setting<number>;
-  readonly haTransferBatchSize: Setting<number>;
-  readonly haFlowControlEnable: Setting<boolean>;
-  readonly maxHaTransferByteInSecond: Setting<number>;
-  readonly haMaxGapNotInSync: Setting<number>;
-  readonly inSyncReplicas: Setting<number>;
-  readonly slaveTimeout: Setting<number>;
-  readonly slaveReadEnable: Setting<boolean>;
-  readonly enableControllerMode: Setting<boolean>;
-  readonly controllerAddr: Setting<string>;
-  readonly allAckInSyncStateSet: Setting<boolean>;
-  readonly minInSyncReplicas: Setting<number>;
-  readonly haMaxTimeSlaveNotCatchup: Setting<number>;
-  readonly syncFromLastFile: Setting<boolean>;
-  readonly asyncLearner: Setting<boolean>;
-  readonly brokerElectionPriority: Setting<number>;
-  readonly brokerHeartbeatInterval: Setting<number>;
-  readonly controllerHeartBeatTimeoutMills: Setting<number>;
-  readonly checkSyncStateSetPeriod: Setting<number>;
-  readonly syncBrokerMetadataPeriod: Setting<number>;
-  readonly syncControllerMetadataPeriod: Setting<number>;
-  readonly brokerClusterName: Setting<string>;
-  readonly brokerName: Setting<string>;
-  readonly brokerId: Setting<number>;
-  readonly brokerRole: Setting<'ASYNC_MASTER' | 'SLAVE' | 'SYNC_MASTER'>;
-  readonly namesrvAddr: Setting<string>;
-  readonly namesrvEndpoint: Setting<string>;
-  readonly bindAddress: Setting<string>;
-  readonly allowAnonymous: Setting<boolean>;
-  readonly listenPort: Setting<number>;
-  readonly brokerIP1: Setting<string>;
-  readonly brokerIP2: Setting<string>;
-  readonly haListenPort: Setting<number>;
-  readonly regionId: Setting<string>;
-  readonly traceOn: Setting<boolean>;
-  readonly brokerPermission: Setting<number>;
-  readonly autoCreateTopicEnable: Setting<boolean>;
-  readonly defaultTopicQueueNums: Setting<number>;
-  readonly autoCreateSubscriptionGroup: Setting<boolean>;
-  readonly enableCreateSysGroup: Setting<boolean>;
-  readonly clusterTopicEnable: Setting<boolean>;
-  readonly brokerTopicEnable: Setting<boolean>;
-  readonly traceTopicEnable: Setting<boolean>;
-  readonly msgTraceTopicName: Setting<string>;
-  readonly validateSystemTopicWhenUpdateTopic: Setting<boolean>;
-  readonly enableMixedMessageType: Setting<boolean>;
-  readonly enableSplitMetadata: Setting<boolean>;
-  readonly splitMetadataSize: Setting<number>;
-  readonly longPollingEnable: Setting<boolean>;
-  readonly shortPollingTimeMills: Setting<number>;
-  readonly pullHeldMax: Setting<number>;
-  readonly pullBatchMaxMessageCount: Setting<number>;
-  readonly storeReplyMessageEnable: Setting<boolean>;
-  readonly litePullMessageEnable: Setting<boolean>;
-  readonly rejectPullConsumerEnable: Setting<boolean>;
-  readonly notifyConsumerIdsChangedEnable: Setting<boolean>;
-  readonly defaultMessageRequestMode: Setting<'POP' | 'PULL'>;
-  readonly useServerSideResetOffset: Setting<boolean>;
-  readonly enablePropertyFilter: Setting<boolean>;
-  readonly filterSupportRetry: Setting<boolean>;
-  readonly filterDataCleanTimeSpan: Setting<number>;
-  readonly maxErrorRateOfBloomFilter: Setting<number>;
-  readonly expectConsumerNumUseFilter: Setting<number>;
-  readonly channelExpiredTimeout: Setting<number>;
-  readonly subscriptionExpiredTimeout: Setting<number>;
-  readonly flushConsumerOffsetInterval: Setting<number>;
-  readonly rebalanceLockMaxLiveTime: Setting<number>;
-  readonly unlockQueuesOnDisconnect: Setting<boolean>;
-  readonly rejectTransactionMessage: Setting<boolean>;
-  readonly startAcceptSendRequestTimeStamp: Setting<number>;
-  readonly updateBrokerConfigEnable: Setting<boolean>;
-  readonly popInflightMessageThreshold: Setting<number>;
-  readonly popInflightMessageTotalMax: Setting<number>;
-  readonly popPollingSize: Setting<number>;
-  readonly maxPopPollingSize: Setting<number>;
-  readonly popFromRetryProbability: Setting<number>;
-  readonly popFromRetryProbabilityForPriority: Setting<number>;
-  readonly priorityOrderAsc: Setting<boolean>;
-  readonly initPopOffsetByCheckMsgInMem: Setting<boolean>;
-  readonly enableRetryTopicV2: Setting<boolean>;
-  readonly flushDelayOffsetInterval: Setting<number>;
-  readonly timerWheelEnable: Setting<boolean>;
-  readonly timerPrecisionMs: Setting<number>;
-  readonly timerMaxDelaySec: Setting<number>;
-  readonly timerRollWindowSlot: Setting<number>;
-  readonly timerCongestNumEachSlot: Setting<number>;
-  readonly timerFlushIntervalMs: Setting<number>;
-  readonly mappedFileSizeTimerLog: Setting<number>;
-  readonly appendTopicForTimerDeleteKey: Setting<boolean>;
-  readonly recallMessageEnable: Setting<boolean>;
-  readonly allowRecallWhenBrokerNotWriteable: Setting<boolean>;
-  readonly registerNameServerPeriod: Setting<number>;
-  readonly registerBrokerTimeoutMills: Setting<number>;
-  readonly compressedRegister: Setting<boolean>;
-  readonly transactionTimeOut: Setting<number>;
-  readonly transactionCheckMax: Setting<number>;
-  readonly transactionCheckInterval: Setting<number>;
-  readonly transactionOpMsgMaxSize: Setting<number>;
-  readonly transactionOpBatchInterval: Setting<number>;
-  readonly transactionMetricFlushInterval: Setting<number>;
-  readonly sendThreadPoolQueueCapacity: Setting<number>;
-  readonly pullThreadPoolQueueCapacity: Setting<number>;
-  readonly litePullThreadPoolQueueCapacity: Setting<number>;
-  readonly ackThreadPoolQueueCapacity: Setting<number>;
-  readonly replyThreadPoolQueueCapacity: Setting<number>;
-  readonly queryThreadPoolQueueCapacity: Setting<number>;
-  readonly clientManagerThreadPoolQueueCapacity: Setting<number>;
-  readonly consumerManagerThreadPoolQueueCapacity: Setting<number>;
-  readonly heartbeatThreadPoolQueueCapacity: Setting<number>;
-  readonly endTransactionPoolQueueCapacity: Setting<number>;
-  readonly adminBrokerThreadPoolQueueCapacity: Setting<number>;
-  readonly brokerFastFailureEnable: Setting<boolean>;
-  readonly waitTimeMillsInSendQueue: Setting<number>;
-  readonly waitTimeMillsInPullQueue: Setting<number>;
-  readonly waitTimeMillsInLitePullQueue: Setting<number>;
-  readonly waitTimeMillsInHeartbeatQueue: Setting<number>;
-  readonly waitTimeMillsInTransactionQueue: Setting<number>;
-  readonly waitTimeMillsInAckQueue: Setting<number>;
-  readonly waitTimeMillsInAdminBrokerQueue: Setting<number>;
-  readonly pullMessageThreadPoolNums: Setting<number>;
-  readonly litePullMessageThreadPoolNums: Setting<number>;
-  readonly queryMessageThreadPoolNums: Setting<number>;
-  readonly serverChannelMaxIdleTimeSeconds: Setting<number>;
-  readonly serverConnectionsMax: Setting<number>;
-  readonly connectionRequestsMax: Setting<number>;
-  readonly connectionInputSizeMax: Setting<number>;
-  readonly serverInputSizeMax: Setting<number>;
-  readonly connectionOutputSizeMax: Setting<number>;
-  readonly serverOutputSizeMax: Setting<number>;
-  readonly flushIntervalCommitLog: Setting<number>;
-  readonly flushIntervalConsumeQueue: Setting<number>;
+  readonly mappedFileSizeCommitLog: Setting_2<number>;
+  readonly mappedFileSizeConsumeQueue: Setting_2<number>;
+  readonly messageIndexEnable: Setting_2<boolean>;
+  readonly maxHashSlotNum: Setting_2<number>;
+  readonly maxIndexNum: Setting_2<number>;
+  readonly maxMsgsNumBatch: Setting_2<number>;
+  readonly defaultQueryMaxNum: Setting_2<number>;
+  readonly flushDiskType: Setting_2<'ASYNC_FLUSH' | 'SYNC_FLUSH'>;
+  readonly flushCommitLogLeastPages: Setting_2<number>;
+  readonly flushCommitLogThoroughInterval: Setting_2<number>;
+  readonly syncFlushTimeout: Setting_2<number>;
+  readonly flushConsumeQueueLeastPages: Setting_2<number>;
+  readonly flushConsumeQueueThoroughInterval: Setting_2<number>;
+  readonly osPageCacheBusyTimeOutMills: Setting_2<number>;
+  readonly maxMessageSize: Setting_2<number>;
+  readonly maxTransferBytesOnMessageInMemory: Setting_2<number>;
+  readonly maxTransferCountOnMessageInMemory: Setting_2<number>;
+  readonly maxTransferBytesOnMessageInDisk: Setting_2<number>;
+  readonly maxTransferCountOnMessageInDisk: Setting_2<number>;
+  readonly accessMessageInMemoryMaxRatio: Setting_2<number>;
+  readonly maxFilterMessageSize: Setting_2<number>;
+  readonly fileReservedTime: Setting_2<number>;
+  readonly deleteWhen: Setting_2<string>;
+  readonly cleanResourceInterval: Setting_2<number>;
+  readonly deleteFileBatchMax: Setting_2<number>;
+  readonly deleteCommitLogFilesInterval: Setting_2<number>;
+  readonly deleteConsumeQueueFilesInterval: Setting_2<number>;
+  readonly redeleteHangedFileInterval: Setting_2<number>;
+  readonly diskMaxUsedSpaceRatio: Setting_2<number>;
+  readonly diskSpaceCleanForciblyRatio: Setting_2<number>;
+  readonly diskSpaceWarningLevelRatio: Setting_2<number>;
+  readonly diskSpaceAmpleSize: Setting_2<number>;
+  readonly cleanFileForciblyEnable: Setting_2<boolean>;
+  readonly skipDamagedMessages: Setting_2<boolean>;
+  readonly storeSuspectHoldTime: Setting_2<number>;
+  readonly scrubBytesPerSecond: Setting_2<number>;
+  readonly scrubInterval: Setting_2<number>;
+  readonly checkCRCOnRecover: Setting_2<boolean>;
+  readonly enabledAppendPropCRC: Setting_2<boolean>;
+  readonly messageDelayLevel: Setting_2<string>;
+  readonly readUnCommitted: Setting_2<boolean>;
+  readonly haAllowedAddresses: Setting_2<string>;
+  readonly haTlsEnable: Setting_2<boolean>;
+  readonly haMasterAddress: Setting_2<string>;
+  readonly haSendHeartbeatInterval: Setting_2<number>;
+  readonly haHousekeepingInterval: Setting_2<number>;
+  readonly haTransferBatchSize: Setting_2<number>;
+  readonly haFlowControlEnable: Setting_2<boolean>;
+  readonly maxHaTransferByteInSecond: Setting_2<number>;
+  readonly haMaxGapNotInSync: Setting_2<number>;
+  readonly inSyncReplicas: Setting_2<number>;
+  readonly slaveTimeout: Setting_2<number>;
+  readonly slaveReadEnable: Setting_2<boolean>;
+  readonly enableControllerMode: Setting_2<boolean>;
+  readonly controllerAddr: Setting_2<string>;
+  readonly allAckInSyncStateSet: Setting_2<boolean>;
+  readonly minInSyncReplicas: Setting_2<number>;
+  readonly haMaxTimeSlaveNotCatchup: Setting_2<number>;
+  readonly syncFromLastFile: Setting_2<boolean>;
+  readonly asyncLearner: Setting_2<boolean>;
+  readonly brokerElectionPriority: Setting_2<number>;
+  readonly brokerHeartbeatInterval: Setting_2<number>;
+  readonly controllerHeartBeatTimeoutMills: Setting_2<number>;
+  readonly checkSyncStateSetPeriod: Setting_2<number>;
+  readonly syncBrokerMetadataPeriod: Setting_2<number>;
+  readonly syncControllerMetadataPeriod: Setting_2<number>;
+  readonly brokerClusterName: Setting_2<string>;
+  readonly brokerName: Setting_2<string>;
+  readonly brokerId: Setting_2<number>;
+  readonly brokerRole: Setting_2<'ASYNC_MASTER' | 'SLAVE' | 'SYNC_MASTER'>;
+  readonly namesrvAddr: Setting_2<string>;
+  readonly namesrvEndpoint: Setting_2<string>;
+  readonly bindAddress: Setting_2<string>;
+  readonly allowAnonymous: Setting_2<boolean>;
+  readonly listenPort: Setting_2<number>;
+  readonly brokerIP1: Setting_2<string>;
+  readonly brokerIP2: Setting_2<string>;
+  readonly haListenPort: Setting_2<number>;
+  readonly regionId: Setting_2<string>;
+  readonly traceOn: Setting_2<boolean>;
+  readonly brokerPermission: Setting_2<number>;
+  readonly autoCreateTopicEnable: Setting_2<boolean>;
+  readonly defaultTopicQueueNums: Setting_2<number>;
+  readonly autoCreateSubscriptionGroup: Setting_2<boolean>;
+  readonly enableCreateSysGroup: Setting_2<boolean>;
+  readonly clusterTopicEnable: Setting_2<boolean>;
+  readonly brokerTopicEnable: Setting_2<boolean>;
+  readonly traceTopicEnable: Setting_2<boolean>;
+  readonly msgTraceTopicName: Setting_2<string>;
+  readonly validateSystemTopicWhenUpdateTopic: Setting_2<boolean>;
+  readonly enableMixedMessageType: Setting_2<boolean>;
+  readonly enableSplitMetadata: Setting_2<boolean>;
+  readonly splitMetadataSize: Setting_2<number>;
+  readonly longPollingEnable: Setting_2<boolean>;
+  readonly shortPollingTimeMills: Setting_2<number>;
+  readonly pullHeldMax: Setting_2<number>;
+  readonly pullBatchMaxMessageCount: Setting_2<number>;
+  readonly storeReplyMessageEnable: Setting_2<boolean>;
+  readonly litePullMessageEnable: Setting_2<boolean>;
+  readonly rejectPullConsumerEnable: Setting_2<boolean>;
+  readonly notifyConsumerIdsChangedEnable: Setting_2<boolean>;
+  readonly defaultMessageRequestMode: Setting_2<'POP' | 'PULL'>;
+  readonly useServerSideResetOffset: Setting_2<boolean>;
+  readonly enablePropertyFilter: Setting_2<boolean>;
+  readonly filterSupportRetry: Setting_2<boolean>;
+  readonly filterDataCleanTimeSpan: Setting_2<number>;
+  readonly maxErrorRateOfBloomFilter: Setting_2<number>;
+  readonly expectConsumerNumUseFilter: Setting_2<number>;
+  readonly channelExpiredTimeout: Setting_2<number>;
+  readonly subscriptionExpiredTimeout: Setting_2<number>;
+  readonly flushConsumerOffsetInterval: Setting_2<number>;
+  readonly rebalanceLockMaxLiveTime: Setting_2<number>;
+  readonly unlockQueuesOnDisconnect: Setting_2<boolean>;
+  readonly rejectTransactionMessage: Setting_2<boolean>;
+  readonly startAcceptSendRequestTimeStamp: Setting_2<number>;
+  readonly updateBrokerConfigEnable: Setting_2<boolean>;
+  readonly popInflightMessageThreshold: Setting_2<number>;
+  readonly popInflightMessageTotalMax: Setting_2<number>;
+  readonly popPollingSize: Setting_2<number>;
+  readonly maxPopPollingSize: Setting_2<number>;
+  readonly popFromRetryProbability: Setting_2<number>;
+  readonly popFromRetryProbabilityForPriority: Setting_2<number>;
+  readonly priorityOrderAsc: Setting_2<boolean>;
+  readonly initPopOffsetByCheckMsgInMem: Setting_2<boolean>;
+  readonly enableRetryTopicV2: Setting_2<boolean>;
+  readonly flushDelayOffsetInterval: Setting_2<number>;
+  readonly timerWheelEnable: Setting_2<boolean>;
+  readonly timerPrecisionMs: Setting_2<number>;
+  readonly timerMaxDelaySec: Setting_2<number>;
+  readonly timerRollWindowSlot: Setting_2<number>;
+  readonly timerCongestNumEachSlot: Setting_2<number>;
+  readonly timerFlushIntervalMs: Setting_2<number>;
+  readonly mappedFileSizeTimerLog: Setting_2<number>;
+  readonly appendTopicForTimerDeleteKey: Setting_2<boolean>;
+  readonly recallMessageEnable: Setting_2<boolean>;
+  readonly allowRecallWhenBrokerNotWriteable: Setting_2<boolean>;
+  readonly registerNameServerPeriod: Setting_2<number>;
+  readonly registerBrokerTimeoutMills: Setting_2<number>;
+  readonly compressedRegister: Setting_2<boolean>;
+  readonly transactionTimeOut: Setting_2<number>;
+  readonly transactionCheckMax: Setting_2<number>;
+  readonly transactionCheckInterval: Setting_2<number>;
+  readonly transactionOpMsgMaxSize: Setting_2<number>;
+  readonly transactionOpBatchInterval: Setting_2<number>;
+  readonly transactionMetricFlushInterval: Setting_2<number>;
+  readonly sendThreadPoolQueueCapacity: Setting_2<number>;
+  readonly pullThreadPoolQueueCapacity: Setting_2<number>;
+  readonly litePullThreadPoolQueueCapacity: Setting_2<number>;
+  readonly ackThreadPoolQueueCapacity: Setting_2<number>;
+  readonly replyThreadPoolQueueCapacity: Setting_2<number>;
+  readonly queryThreadPoolQueueCapacity: Setting_2<number>;
+  readonly clientManagerThreadPoolQueueCapacity: Setting_2<number>;
+  readonly consumerManagerThreadPoolQueueCapacity: Setting_2<number>;
+  readonly heartbeatThreadPoolQueueCapacity: Setting_2<number>;
+  readonly endTransactionPoolQueueCapacity: Setting_2<number>;
+  readonly adminBrokerThreadPoolQueueCapacity: Setting_2<number>;
+  readonly brokerFastFailureEnable: Setting_2<boolean>;
+  readonly waitTimeMillsInSendQueue: Setting_2<number>;
+  readonly waitTimeMillsInPullQueue: Setting_2<number>;
+  readonly waitTimeMillsInLitePullQueue: Setting_2<number>;
+  readonly waitTimeMillsInHeartbeatQueue: Setting_2<number>;
+  readonly waitTimeMillsInTransactionQueue: Setting_2<number>;
+  readonly waitTimeMillsInAckQueue: Setting_2<number>;
+  readonly waitTimeMillsInAdminBrokerQueue: Setting_2<number>;
+  readonly pullMessageThreadPoolNums: Setting_2<number>;
+  readonly litePullMessageThreadPoolNums: Setting_2<number>;
+  readonly queryMessageThreadPoolNums: Setting_2<number>;
+  readonly serverChannelMaxIdleTimeSeconds: Setting_2<number>;
+  readonly serverConnectionsMax: Setting_2<number>;
+  readonly connectionRequestsMax: Setting_2<number>;
+  readonly connectionInputSizeMax: Setting_2<number>;
+  readonly serverInputSizeMax: Setting_2<number>;
+  readonly connectionOutputSizeMax: Setting_2<number>;
+  readonly serverOutputSizeMax: Setting_2<number>;
+  readonly flushIntervalCommitLog: Setting_2<number>;
+  readonly flushIntervalConsumeQueue: Setting_2<number>;
 };
 export declare const bySql: (expression: string) => MessageSelector;
 export declare const byTag: (expression: string) => MessageSelector;
 export declare function checkBackup(options: BackupOptions): Promise<BackupSummary>;
-export declare function choiceOption<C extends string>(field: string, value: C | undefined, choices: readonly [C, ...C[]]): C;
 export declare function cloudEventsCodec(options: CloudEventsOptions): Codec;
-export declare const cluster: Kind<string>;
 export declare function clusterPlan(
   app: Application,
   {
@@ -14899,45 +7882,8 @@ export declare function clusterPlan(
     readonly cluster?: string;
   },
 ): ClusterPlan;
-export declare const commandByCode: (code: number) => Command | undefined;
-export declare function compareDataVersions(one: DataVersion, other: DataVersion): number;
-export declare function compareQueues(a: MessageQueue, b: MessageQueue): number;
-export declare const compareText: (a: string, b: string) => number;
-export declare function compress(body: Buffer, type: CompressionType, level?: number): Buffer;
-export declare function compressionType(sysFlag: number): CompressionType | undefined;
-export declare const configFileBodies: readonly Body<any>[];
-export declare const connectionToken: (connection?: string) => symbol;
 export declare const consumeEnds: readonly ['success', 'timeout', 'exception', 'null', 'failed'];
-export declare const consumeFromWheres: readonly [
-  'CONSUME_FROM_LAST_OFFSET',
-  'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST',
-  'CONSUME_FROM_MIN_OFFSET',
-  'CONSUME_FROM_MAX_OFFSET',
-  'CONSUME_FROM_FIRST_OFFSET',
-  'CONSUME_FROM_TIMESTAMP',
-];
-export declare const consumeResults: readonly [
-  'CR_SUCCESS',
-  'CR_LATER',
-  'CR_ROLLBACK',
-  'CR_COMMIT',
-  'CR_THROW_EXCEPTION',
-  'CR_RETURN_NULL',
-];
 export declare const consumeTypes: readonly ['CONSUME_ACTIVELY', 'CONSUME_PASSIVELY', 'CONSUME_POP'];
-export declare function controllerMetrics({ id, role, term, elections, sets }: ControllerStatus): Metric_3[];
-export declare function controllerReadiness(
-  status:
-    | {
-        readonly role: string;
-        readonly problem: string | undefined;
-      }
-    | undefined,
-): {
-  status: string;
-  role: string;
-};
-export declare const crashPolicies: readonly CrashPolicy[];
 export declare function createBroker(options?: ReplicaOptions): Broker | Replica;
 export declare function createConsole(options: HandlerOptions): ConsoleHandler;
 export declare function createReply(
@@ -14953,1345 +7899,8 @@ export declare function databaseSchema(
     readonly keepSent?: boolean;
   },
 ): string[];
-export declare function deadLetterOf(group: string, message: ReceivedMessage): DeadLetter;
-export declare const deadLettersToken: (connection?: string) => symbol;
-export declare const decodeAclInfo: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly policies: BodyField<
-    readonly Fielded<{
-      readonly entries: BodyField<
-        readonly Fielded<{
-          readonly actions: BodyField<readonly string[]>;
-          readonly decision: BodyField<string>;
-          readonly resource: BodyField<string>;
-          readonly sourceIps: BodyField<readonly string[]>;
-        }>[]
-      >;
-      readonly policyType: BodyField<string>;
-    }>[]
-  >;
-  readonly subject: BodyField<string>;
-}>;
-export declare const decodeAclList: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => readonly Fielded<{
-  readonly policies: BodyField<
-    readonly Fielded<{
-      readonly entries: BodyField<
-        readonly Fielded<{
-          readonly actions: BodyField<readonly string[]>;
-          readonly decision: BodyField<string>;
-          readonly resource: BodyField<string>;
-          readonly sourceIps: BodyField<readonly string[]>;
-        }>[]
-      >;
-      readonly policyType: BodyField<string>;
-    }>[]
-  >;
-  readonly subject: BodyField<string>;
-}>[];
-export declare function decodeAnswer<C extends Command>(command: C, ext: ReadonlyMap<string, string> | undefined): Received<C['response']>;
-export declare const decodeBatchAckMessageRequestBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly acks: DefaultedField<
-    readonly Fielded<{
-      readonly b: DefaultedField<Buffer<ArrayBufferLike>>;
-      readonly c: DefaultedField<string>;
-      readonly it: DefaultedField<number>;
-      readonly pt: DefaultedField<number>;
-      readonly q: DefaultedField<number>;
-      readonly r: DefaultedField<string>;
-      readonly rq: DefaultedField<number>;
-      readonly so: DefaultedField<number>;
-      readonly t: DefaultedField<string>;
-    }>[]
-  >;
-  readonly brokerName: BodyField<string>;
-}>;
-export declare function decodeBatchBody(body: Buffer, itemsMax?: number): BatchItem[];
-export declare const decodeBrokerNameList: (source: Buffer | string | undefined, limits?: Partial<JsonLimits>) => readonly string[];
-export declare const decodeBrokerReplicasInfo: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly replicasInfoTable: DefaultedField<
-    ReadonlyMap<
-      string,
-      Fielded<{
-        readonly inSyncReplicas: DefaultedField<
-          readonly Fielded<{
-            readonly alive: BodyField<boolean>;
-            readonly brokerAddress: DefaultedField<string>;
-            readonly brokerId: DefaultedField<number>;
-            readonly brokerName: DefaultedField<string>;
-          }>[]
-        >;
-        readonly masterAddress: BodyField<string>;
-        readonly masterBrokerId: BodyField<number>;
-        readonly masterEpoch: DefaultedField<number>;
-        readonly notInSyncReplicas: DefaultedField<
-          readonly Fielded<{
-            readonly alive: BodyField<boolean>;
-            readonly brokerAddress: DefaultedField<string>;
-            readonly brokerId: DefaultedField<number>;
-            readonly brokerName: DefaultedField<string>;
-          }>[]
-        >;
-        readonly syncStateSetEpoch: DefaultedField<number>;
-      }>
-    >
-  >;
-}>;
-export declare const decodeBrokerStatsData: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly statsDay: BodyField<
-    Fielded<{
-      readonly avgpt: DefaultedField<number>;
-      readonly sum: DefaultedField<number>;
-      readonly tps: DefaultedField<number>;
-    }>
-  >;
-  readonly statsHour: BodyField<
-    Fielded<{
-      readonly avgpt: DefaultedField<number>;
-      readonly sum: DefaultedField<number>;
-      readonly tps: DefaultedField<number>;
-    }>
-  >;
-  readonly statsMinute: BodyField<
-    Fielded<{
-      readonly avgpt: DefaultedField<number>;
-      readonly sum: DefaultedField<number>;
-      readonly tps: DefaultedField<number>;
-    }>
-  >;
-}>;
-export declare const decodeCheckClientRequestBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly clientId: DefaultedField<string>;
-  readonly group: DefaultedField<string>;
-  readonly namespace: BodyField<string>;
-  readonly subscriptionData: BodyField<
-    Fielded<{
-      readonly classFilterMode: DefaultedField<boolean>;
-      readonly codeSet: DefaultedField<readonly number[]>;
-      readonly expressionType: DefaultedField<string>;
-      readonly subString: DefaultedField<string>;
-      readonly subVersion: DefaultedField<number>;
-      readonly tagsSet: DefaultedField<readonly string[]>;
-      readonly topic: DefaultedField<string>;
-    }>
-  >;
-}>;
-export declare const decodeCheckRocksdbCqWriteResult: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly checkResult: BodyField<string>;
-  readonly checkStatus: DefaultedField<number>;
-}>;
-export declare const decodeClusterInfo: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly brokerAddrTable: DefaultedField<
-    ReadonlyMap<
-      string,
-      Fielded<{
-        readonly brokerAddrs: DefaultedField<ReadonlyMap<number, string>>;
-        readonly brokerName: DefaultedField<string>;
-        readonly cluster: DefaultedField<string>;
-        readonly enableActingMaster: DefaultedField<boolean>;
-        readonly zoneName: BodyField<string>;
-      }>
-    >
-  >;
-  readonly clusterAddrTable: DefaultedField<ReadonlyMap<string, readonly string[]>>;
-}>;
-export declare const decodeConsumeMessageDirectlyResult: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly autoCommit: DefaultedField<boolean>;
-  readonly consumeResult: BodyField<'CR_COMMIT' | 'CR_LATER' | 'CR_RETURN_NULL' | 'CR_ROLLBACK' | 'CR_SUCCESS' | 'CR_THROW_EXCEPTION'>;
-  readonly order: DefaultedField<boolean>;
-  readonly remark: BodyField<string>;
-  readonly spentTimeMills: DefaultedField<number>;
-}>;
-export declare const decodeConsumeStats: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly consumeTps: DefaultedField<number>;
-  readonly offsetTable: DefaultedField<
-    QueueEntries<
-      Fielded<{
-        readonly brokerOffset: DefaultedField<number>;
-        readonly consumerOffset: DefaultedField<number>;
-        readonly doneCount: BodyField<number>;
-        readonly lastTimestamp: DefaultedField<number>;
-        readonly leaseCount: BodyField<number>;
-        readonly leases: BodyField<
-          readonly Fielded<{
-            readonly queueOffset: DefaultedField<number>;
-            readonly untilMs: DefaultedField<number>;
-          }>[]
-        >;
-        readonly pullOffset: DefaultedField<number>;
-      }>
-    >
-  >;
-}>;
-export declare const decodeConsumeStatsList: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly brokerAddr: BodyField<string>;
-  readonly consumeStatsList: DefaultedField<
-    readonly ReadonlyMap<
-      string,
-      readonly Fielded<{
-        readonly consumeTps: DefaultedField<number>;
-        readonly offsetTable: DefaultedField<
-          QueueEntries<
-            Fielded<{
-              readonly brokerOffset: DefaultedField<number>;
-              readonly consumerOffset: DefaultedField<number>;
-              readonly doneCount: BodyField<number>;
-              readonly lastTimestamp: DefaultedField<number>;
-              readonly leaseCount: BodyField<number>;
-              readonly leases: BodyField<
-                readonly Fielded<{
-                  readonly queueOffset: DefaultedField<number>;
-                  readonly untilMs: DefaultedField<number>;
-                }>[]
-              >;
-              readonly pullOffset: DefaultedField<number>;
-            }>
-          >
-        >;
-      }>[]
-    >[]
-  >;
-  readonly totalDiff: DefaultedField<number>;
-  readonly totalInflightDiff: DefaultedField<number>;
-}>;
-export declare const decodeConsumerConnection: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly connectionSet: DefaultedField<
-    readonly Fielded<{
-      readonly clientAddr: DefaultedField<string>;
-      readonly clientId: DefaultedField<string>;
-      readonly language: BodyField<
-        'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
-      >;
-      readonly version: DefaultedField<number>;
-    }>[]
-  >;
-  readonly consumeFromWhere: BodyField<
-    | 'CONSUME_FROM_FIRST_OFFSET'
-    | 'CONSUME_FROM_LAST_OFFSET'
-    | 'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST'
-    | 'CONSUME_FROM_MAX_OFFSET'
-    | 'CONSUME_FROM_MIN_OFFSET'
-    | 'CONSUME_FROM_TIMESTAMP'
-  >;
-  readonly consumeType: BodyField<'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY' | 'CONSUME_POP'>;
-  readonly messageModel: BodyField<'BROADCASTING' | 'CLUSTERING' | 'LITE_SELECTIVE'>;
-  readonly subscriptionTable: DefaultedField<
-    ReadonlyMap<
-      string,
-      Fielded<{
-        readonly classFilterMode: DefaultedField<boolean>;
-        readonly codeSet: DefaultedField<readonly number[]>;
-        readonly expressionType: DefaultedField<string>;
-        readonly subString: DefaultedField<string>;
-        readonly subVersion: DefaultedField<number>;
-        readonly tagsSet: DefaultedField<readonly string[]>;
-        readonly topic: DefaultedField<string>;
-      }>
-    >
-  >;
-}>;
-export declare const decodeConsumerOffsetSerializeWrapper: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly dataVersion: BodyField<
-    Fielded<{
-      readonly counter: DefaultedField<number>;
-      readonly stateVersion: DefaultedField<number>;
-      readonly timestamp: DefaultedField<number>;
-    }>
-  >;
-  readonly offsetTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<number, number>>>;
-  readonly pendingResetTable: BodyField<ReadonlyMap<string, ReadonlyMap<number, number>>>;
-  readonly popTable: BodyField<Buffer<ArrayBufferLike>>;
-}>;
-export declare const decodeConsumerRunningInfo: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly jstack: BodyField<string>;
-  readonly mqPopTable: DefaultedField<
-    QueueEntries<
-      Fielded<{
-        readonly droped: DefaultedField<boolean>;
-        readonly lastPopTimestamp: DefaultedField<number>;
-        readonly waitAckCount: DefaultedField<number>;
-      }>
-    >
-  >;
-  readonly mqTable: DefaultedField<
-    QueueEntries<
-      Fielded<{
-        readonly cachedMsgCount: DefaultedField<number>;
-        readonly cachedMsgMaxOffset: DefaultedField<number>;
-        readonly cachedMsgMinOffset: DefaultedField<number>;
-        readonly cachedMsgSizeInMiB: DefaultedField<number>;
-        readonly commitOffset: DefaultedField<number>;
-        readonly droped: DefaultedField<boolean>;
-        readonly lastConsumeTimestamp: DefaultedField<number>;
-        readonly lastLockTimestamp: DefaultedField<number>;
-        readonly lastPullTimestamp: DefaultedField<number>;
-        readonly locked: DefaultedField<boolean>;
-        readonly transactionMsgCount: DefaultedField<number>;
-        readonly transactionMsgMaxOffset: DefaultedField<number>;
-        readonly transactionMsgMinOffset: DefaultedField<number>;
-        readonly tryUnlockTimes: DefaultedField<number>;
-      }>
-    >
-  >;
-  readonly properties: DefaultedField<ReadonlyMap<string, string>>;
-  readonly statusTable: DefaultedField<
-    ReadonlyMap<
-      string,
-      Fielded<{
-        readonly consumeFailedMsgs: DefaultedField<number>;
-        readonly consumeFailedTPS: DefaultedField<number>;
-        readonly consumeOKTPS: DefaultedField<number>;
-        readonly consumeRT: DefaultedField<number>;
-        readonly pullRT: DefaultedField<number>;
-        readonly pullTPS: DefaultedField<number>;
-      }>
-    >
-  >;
-  readonly subscriptionSet: DefaultedField<
-    readonly Fielded<{
-      readonly classFilterMode: DefaultedField<boolean>;
-      readonly codeSet: DefaultedField<readonly number[]>;
-      readonly expressionType: DefaultedField<string>;
-      readonly subString: DefaultedField<string>;
-      readonly subVersion: DefaultedField<number>;
-      readonly tagsSet: DefaultedField<readonly string[]>;
-      readonly topic: DefaultedField<string>;
-    }>[]
-  >;
-  readonly userConsumerInfo: DefaultedField<ReadonlyMap<string, string>>;
-}>;
-export declare const decodeCreateTopicListRequestBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly topicConfigList: DefaultedField<
-    readonly Fielded<{
-      attributes: DefaultedField<ReadonlyMap<string, string>>;
-      order: DefaultedField<boolean>;
-      perm: DefaultedField<number>;
-      readQueueNums: DefaultedField<number>;
-      topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-      topicName: DefaultedField<string>;
-      topicSysFlag: DefaultedField<number>;
-      writeQueueNums: DefaultedField<number>;
-    }>[]
-  >;
-}>;
-export declare const decodeDataVersion: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly counter: DefaultedField<number>;
-  readonly stateVersion: DefaultedField<number>;
-  readonly timestamp: DefaultedField<number>;
-}>;
-export declare const decodeElectMasterResponseBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly brokerMemberGroup: BodyField<
-    Fielded<{
-      readonly brokerAddrs: DefaultedField<ReadonlyMap<number, string>>;
-      readonly brokerName: DefaultedField<string>;
-      readonly cluster: DefaultedField<string>;
-    }>
-  >;
-  readonly syncStateSet: DefaultedField<readonly number[]>;
-}>;
-export declare const decodeEpochEntryCache: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly brokerId: DefaultedField<number>;
-  readonly brokerName: BodyField<string>;
-  readonly clusterName: BodyField<string>;
-  readonly epochList: DefaultedField<
-    readonly Fielded<{
-      readonly endOffset: DefaultedField<number>;
-      readonly epoch: DefaultedField<number>;
-      readonly startOffset: DefaultedField<number>;
-    }>[]
-  >;
-  readonly maxOffset: DefaultedField<number>;
-}>;
-export declare function decodeFields<F extends Fields>(
-  fields: F,
-  ext: ReadonlyMap<string, string> | undefined,
-  naming?: Naming,
-): Received<F>;
-export declare function decodeFrame(bytes: Buffer, limits?: FrameLimits, memory?: HeaderMemory): Frame;
-export declare function decodeFrameIn(bytes: Buffer, frame: ByteRange, limits: FrameLimits, memory?: HeaderMemory): Frame;
-export declare const decodeGetBrokerLiteInfoResponseBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly cqTableSize: DefaultedField<number>;
-  readonly currentLmqNum: DefaultedField<number>;
-  readonly eventMapSize: DefaultedField<number>;
-  readonly groupMeta: BodyField<ReadonlyMap<string, readonly string[]>>;
-  readonly liteSubscriptionCount: DefaultedField<number>;
-  readonly maxLmqNum: DefaultedField<number>;
-  readonly offsetTableSize: DefaultedField<number>;
-  readonly orderInfoCount: DefaultedField<number>;
-  readonly storeType: BodyField<string>;
-  readonly topicMeta: BodyField<ReadonlyMap<string, number>>;
-}>;
-export declare const decodeGetBrokerMemberGroupResponseBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly brokerMemberGroup: BodyField<
-    Fielded<{
-      readonly brokerAddrs: DefaultedField<ReadonlyMap<number, string>>;
-      readonly brokerName: DefaultedField<string>;
-      readonly cluster: DefaultedField<string>;
-    }>
-  >;
-}>;
-export declare const decodeGetConsumerListByGroupResponseBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly consumerIdList: DefaultedField<readonly string[]>;
-}>;
-export declare const decodeGetConsumerStatusBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly consumerTable: DefaultedField<ReadonlyMap<string, QueueEntries<number>>>;
-  readonly messageQueueTable: DefaultedField<QueueEntries<number>>;
-}>;
-export declare const decodeGetLiteClientInfoResponseBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly clientId: BodyField<string>;
-  readonly group: BodyField<string>;
-  readonly lastAccessTime: DefaultedField<number>;
-  readonly lastConsumeTime: DefaultedField<number>;
-  readonly liteTopicCount: DefaultedField<number>;
-  readonly liteTopicSet: BodyField<readonly string[]>;
-  readonly parentTopic: BodyField<string>;
-}>;
-export declare const decodeGetLiteGroupInfoResponseBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly earliestUnconsumedTimestamp: DefaultedField<number>;
-  readonly group: BodyField<string>;
-  readonly lagCountTopK: BodyField<
-    readonly Fielded<{
-      readonly earliestUnconsumedTimestamp: DefaultedField<number>;
-      readonly lagCount: DefaultedField<number>;
-      readonly liteTopic: BodyField<string>;
-    }>[]
-  >;
-  readonly lagTimestampTopK: BodyField<
-    readonly Fielded<{
-      readonly earliestUnconsumedTimestamp: DefaultedField<number>;
-      readonly lagCount: DefaultedField<number>;
-      readonly liteTopic: BodyField<string>;
-    }>[]
-  >;
-  readonly liteTopic: BodyField<string>;
-  readonly liteTopicOffsetWrapper: BodyField<
-    Fielded<{
-      readonly brokerOffset: DefaultedField<number>;
-      readonly consumerOffset: DefaultedField<number>;
-      readonly doneCount: BodyField<number>;
-      readonly lastTimestamp: DefaultedField<number>;
-      readonly leaseCount: BodyField<number>;
-      readonly leases: BodyField<
-        readonly Fielded<{
-          readonly queueOffset: DefaultedField<number>;
-          readonly untilMs: DefaultedField<number>;
-        }>[]
-      >;
-      readonly pullOffset: DefaultedField<number>;
-    }>
-  >;
-  readonly parentTopic: BodyField<string>;
-  readonly totalLagCount: DefaultedField<number>;
-}>;
-export declare const decodeGetLiteTopicInfoResponseBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly liteTopic: BodyField<string>;
-  readonly parentTopic: BodyField<string>;
-  readonly shardingToBroker: DefaultedField<boolean>;
-  readonly subscriber: BodyField<
-    readonly Fielded<{
-      readonly clientId: DefaultedField<string>;
-      readonly group: DefaultedField<string>;
-    }>[]
-  >;
-  readonly topicOffset: BodyField<
-    Fielded<{
-      readonly lastUpdateTimestamp: DefaultedField<number>;
-      readonly maxOffset: DefaultedField<number>;
-      readonly minOffset: DefaultedField<number>;
-    }>
-  >;
-}>;
-export declare const decodeGetParentTopicInfoResponseBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly groups: BodyField<readonly string[]>;
-  readonly liteTopicCount: DefaultedField<number>;
-  readonly lmqNum: DefaultedField<number>;
-  readonly topic: BodyField<string>;
-  readonly ttl: DefaultedField<number>;
-}>;
-export declare const decodeGroupForbidden: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly group: DefaultedField<string>;
-  readonly readable: BodyField<boolean>;
-  readonly topic: DefaultedField<string>;
-}>;
-export declare const decodeGroupList: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly groupList: DefaultedField<readonly string[]>;
-}>;
-export declare const decodeHARuntimeInfo: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly haClientRuntimeInfo: DefaultedField<
-    Fielded<{
-      readonly lastReadTimestamp: DefaultedField<number>;
-      readonly lastWriteTimestamp: DefaultedField<number>;
-      readonly masterAddr: BodyField<string>;
-      readonly masterFlushOffset: DefaultedField<number>;
-      readonly maxOffset: DefaultedField<number>;
-      readonly transferredByteInSecond: DefaultedField<number>;
-    }>
-  >;
-  readonly haConnectionInfo: DefaultedField<
-    readonly Fielded<{
-      readonly addr: BodyField<string>;
-      readonly diff: DefaultedField<number>;
-      readonly inSync: DefaultedField<boolean>;
-      readonly slaveAckOffset: DefaultedField<number>;
-      readonly transferFromWhere: DefaultedField<number>;
-      readonly transferredByteInSecond: DefaultedField<number>;
-    }>[]
-  >;
-  readonly inSyncSlaveNums: DefaultedField<number>;
-  readonly master: DefaultedField<boolean>;
-  readonly masterCommitLogMaxOffset: DefaultedField<number>;
-}>;
-export declare const decodeHeartbeatData: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly clientID: DefaultedField<string>;
-  readonly consumerDataSet: DefaultedField<
-    readonly Fielded<{
-      readonly consumeFromWhere: BodyField<
-        | 'CONSUME_FROM_FIRST_OFFSET'
-        | 'CONSUME_FROM_LAST_OFFSET'
-        | 'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST'
-        | 'CONSUME_FROM_MAX_OFFSET'
-        | 'CONSUME_FROM_MIN_OFFSET'
-        | 'CONSUME_FROM_TIMESTAMP'
-      >;
-      readonly consumeType: BodyField<'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY' | 'CONSUME_POP'>;
-      readonly groupName: DefaultedField<string>;
-      readonly messageModel: BodyField<'BROADCASTING' | 'CLUSTERING' | 'LITE_SELECTIVE'>;
-      readonly subscriptionDataSet: DefaultedField<
-        readonly Fielded<{
-          readonly classFilterMode: DefaultedField<boolean>;
-          readonly codeSet: DefaultedField<readonly number[]>;
-          readonly expressionType: DefaultedField<string>;
-          readonly subString: DefaultedField<string>;
-          readonly subVersion: DefaultedField<number>;
-          readonly tagsSet: DefaultedField<readonly string[]>;
-          readonly topic: DefaultedField<string>;
-        }>[]
-      >;
-      readonly unitMode: DefaultedField<boolean>;
-    }>[]
-  >;
-  readonly heartbeatFingerprint: DefaultedField<number>;
-  readonly producerDataSet: DefaultedField<
-    readonly Fielded<{
-      readonly groupName: DefaultedField<string>;
-    }>[]
-  >;
-  readonly withoutSub: DefaultedField<boolean>;
-}>;
-export declare const decodeKVTable: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly table: DefaultedField<ReadonlyMap<string, string>>;
-}>;
-export declare const decodeLiteSubscriptionCtlRequestBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly subscriptionSet: DefaultedField<
-    readonly Fielded<{
-      readonly action: BodyField<'COMPLETE_ADD' | 'COMPLETE_REMOVE' | 'PARTIAL_ADD' | 'PARTIAL_REMOVE'>;
-      readonly clientId: DefaultedField<string>;
-      readonly group: DefaultedField<string>;
-      readonly liteTopicSet: BodyField<readonly string[]>;
-      readonly offsetOption: BodyField<
-        Fielded<{
-          readonly type: BodyField<'OFFSET' | 'POLICY' | 'TAIL_N' | 'TIMESTAMP'>;
-          readonly value: DefaultedField<number>;
-        }>
-      >;
-      readonly topic: DefaultedField<string>;
-      readonly version: DefaultedField<number>;
-    }>[]
-  >;
-}>;
-export declare const decodeLockBatchRequestBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  clientId: DefaultedField<string>;
-  consumerGroup: DefaultedField<string>;
-  masterEpoch: BodyField<number>;
-  mqSet: DefaultedField<readonly MessageQueue[]>;
-  onlyThisBroker: DefaultedField<boolean>;
-}>;
-export declare const decodeLockBatchResponseBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly holder: BodyField<string>;
-  readonly lockOKMQSet: DefaultedField<readonly MessageQueue[]>;
-}>;
-export declare const decodeMessageRequestModeSerializeWrapper: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly messageRequestModeMap: DefaultedField<
-    ReadonlyMap<
-      string,
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly consumerGroup: DefaultedField<string>;
-          readonly mode: DefaultedField<'POP' | 'PULL'>;
-          readonly popShareQueueNum: DefaultedField<number>;
-          readonly topic: DefaultedField<string>;
-        }>
-      >
-    >
-  >;
-}>;
-export declare const decodeOffsetMovedEvent: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly consumerGroup: DefaultedField<string>;
-  readonly messageQueue: BodyField<MessageQueue>;
-  readonly offsetNew: DefaultedField<number>;
-  readonly offsetRequest: DefaultedField<number>;
-}>;
-export declare function decodePopHandle(text: string): PopHandle | undefined;
-export declare function decodePopLists(lists: PopLists): PoppedQueue[];
-export declare function decodePopTable(bytes: Buffer): PopTableContent | undefined;
-export declare const decodeProducerConnection: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly connectionSet: DefaultedField<
-    readonly Fielded<{
-      readonly clientAddr: DefaultedField<string>;
-      readonly clientId: DefaultedField<string>;
-      readonly language: BodyField<
-        'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
-      >;
-      readonly version: DefaultedField<number>;
-    }>[]
-  >;
-}>;
-export declare const decodeProducerTableInfo: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly data: DefaultedField<
-    ReadonlyMap<
-      string,
-      readonly Fielded<{
-        readonly clientId: DefaultedField<string>;
-        readonly language: BodyField<
-          'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
-        >;
-        readonly lastUpdateTimestamp: DefaultedField<number>;
-        readonly remoteIP: DefaultedField<string>;
-        readonly version: DefaultedField<number>;
-      }>[]
-    >
-  >;
-}>;
-export declare const decodeQueryAssignmentRequestBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly clientId: DefaultedField<string>;
-  readonly consumerGroup: DefaultedField<string>;
-  readonly messageModel: BodyField<'BROADCASTING' | 'CLUSTERING' | 'LITE_SELECTIVE'>;
-  readonly strategyName: BodyField<string>;
-  readonly topic: DefaultedField<string>;
-}>;
-export declare const decodeQueryAssignmentResponseBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly messageQueueAssignments: DefaultedField<
-    readonly Fielded<{
-      readonly attachments: BodyField<ReadonlyMap<string, string>>;
-      readonly messageQueue: BodyField<MessageQueue>;
-      readonly mode: DefaultedField<'POP' | 'PULL'>;
-    }>[]
-  >;
-}>;
-export declare const decodeQueryConsumeQueueResponseBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly filterData: BodyField<string>;
-  readonly maxQueueIndex: DefaultedField<number>;
-  readonly minQueueIndex: DefaultedField<number>;
-  readonly queueData: BodyField<
-    readonly Fielded<{
-      readonly bitMap: BodyField<string>;
-      readonly eval: DefaultedField<boolean>;
-      readonly extendDataJson: BodyField<string>;
-      readonly msg: BodyField<string>;
-      readonly physicOffset: DefaultedField<number>;
-      readonly physicSize: DefaultedField<number>;
-      readonly tagsCode: DefaultedField<bigint>;
-    }>[]
-  >;
-  readonly subscriptionData: BodyField<
-    Fielded<{
-      readonly classFilterMode: DefaultedField<boolean>;
-      readonly codeSet: DefaultedField<readonly number[]>;
-      readonly expressionType: DefaultedField<string>;
-      readonly subString: DefaultedField<string>;
-      readonly subVersion: DefaultedField<number>;
-      readonly tagsSet: DefaultedField<readonly string[]>;
-      readonly topic: DefaultedField<string>;
-    }>
-  >;
-}>;
-export declare const decodeQueryConsumeTimeSpanBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly consumeTimeSpanSet: DefaultedField<
-    readonly Fielded<{
-      readonly consumeTimeStamp: DefaultedField<number>;
-      readonly consumeTimeStampStr: BodyField<string>;
-      readonly delayTime: DefaultedField<number>;
-      readonly maxTimeStamp: DefaultedField<number>;
-      readonly maxTimeStampStr: BodyField<string>;
-      readonly messageQueue: BodyField<MessageQueue>;
-      readonly minTimeStamp: DefaultedField<number>;
-      readonly minTimeStampStr: BodyField<string>;
-    }>[]
-  >;
-}>;
-export declare const decodeQueryCorrectionOffsetBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly correctionOffsets: DefaultedField<ReadonlyMap<number, number>>;
-}>;
-export declare const decodeQuerySubscriptionResponseBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly group: DefaultedField<string>;
-  readonly subscriptionData: BodyField<
-    Fielded<{
-      readonly classFilterMode: DefaultedField<boolean>;
-      readonly codeSet: DefaultedField<readonly number[]>;
-      readonly expressionType: DefaultedField<string>;
-      readonly subString: DefaultedField<string>;
-      readonly subVersion: DefaultedField<number>;
-      readonly tagsSet: DefaultedField<readonly string[]>;
-      readonly topic: DefaultedField<string>;
-    }>
-  >;
-  readonly topic: DefaultedField<string>;
-}>;
-export declare function decodeRecallHandle(text: string): RecallHandle | undefined;
-export declare function decodeRecord(buffer: Buffer, position?: number, options?: DecodeOptions): MessageExt;
-export declare function decodeRecords(buffer: Buffer, options?: DecodeOptions): MessageExt[];
-export declare function decodeRegisterBrokerBody(
-  source: Buffer | undefined,
-  traits?: {
-    compressed?: boolean;
-    version?: number;
-    inflatedSizeMax?: number;
-  },
-): RegisterBrokerBody;
-export declare function decodeRequest<C extends Command>(command: C, ext: ReadonlyMap<string, string> | undefined): Received<C['request']>;
-export declare const decodeResetOffsetBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly offsetTable: DefaultedField<QueueEntries<number>>;
-}>;
-export declare const decodeResetOffsetBodyForC: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly offsetTable: DefaultedField<
-    readonly Fielded<{
-      readonly brokerName: DefaultedField<string>;
-      readonly offset: DefaultedField<number>;
-      readonly queueId: DefaultedField<number>;
-      readonly topic: DefaultedField<string>;
-    }>[]
-  >;
-}>;
-export declare function decodeReviveRecord(tag: string | undefined, body: Buffer): ReviveRecord | undefined;
-export declare const decodeSetMessageRequestModeRequestBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly consumerGroup: DefaultedField<string>;
-  readonly mode: DefaultedField<'POP' | 'PULL'>;
-  readonly popShareQueueNum: DefaultedField<number>;
-  readonly topic: DefaultedField<string>;
-}>;
-export declare const decodeSubscriptionGroupConfig: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-  readonly brokerId: DefaultedField<number>;
-  readonly consumeBroadcastEnable: DefaultedField<boolean>;
-  readonly consumeEnable: DefaultedField<boolean>;
-  readonly consumeFromMinEnable: DefaultedField<boolean>;
-  readonly consumeMessageOrderly: DefaultedField<boolean>;
-  readonly consumeTimeoutMinute: DefaultedField<number>;
-  readonly groupName: DefaultedField<string>;
-  readonly groupRetryPolicy: DefaultedField<
-    Fielded<{
-      readonly customizedRetryPolicy: BodyField<
-        Fielded<{
-          readonly next: DefaultedField<readonly number[]>;
-        }>
-      >;
-      readonly exponentialRetryPolicy: BodyField<
-        Fielded<{
-          readonly initial: DefaultedField<number>;
-          readonly max: DefaultedField<number>;
-          readonly multiplier: DefaultedField<number>;
-        }>
-      >;
-      readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
-    }>
-  >;
-  readonly groupSysFlag: DefaultedField<number>;
-  readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
-  readonly retryMaxTimes: DefaultedField<number>;
-  readonly retryQueueNums: DefaultedField<number>;
-  readonly subscriptionDataSet: BodyField<
-    readonly Fielded<{
-      readonly expression: DefaultedField<string>;
-      readonly expressionType: DefaultedField<string>;
-      readonly topic: DefaultedField<string>;
-      readonly version: DefaultedField<number>;
-    }>[]
-  >;
-  readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
-}>;
-export declare const decodeSubscriptionGroupList: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly groupConfigList: DefaultedField<
-    readonly Fielded<{
-      readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-      readonly brokerId: DefaultedField<number>;
-      readonly consumeBroadcastEnable: DefaultedField<boolean>;
-      readonly consumeEnable: DefaultedField<boolean>;
-      readonly consumeFromMinEnable: DefaultedField<boolean>;
-      readonly consumeMessageOrderly: DefaultedField<boolean>;
-      readonly consumeTimeoutMinute: DefaultedField<number>;
-      readonly groupName: DefaultedField<string>;
-      readonly groupRetryPolicy: DefaultedField<
-        Fielded<{
-          readonly customizedRetryPolicy: BodyField<
-            Fielded<{
-              readonly next: DefaultedField<readonly number[]>;
-            }>
-          >;
-          readonly exponentialRetryPolicy: BodyField<
-            Fielded<{
-              readonly initial: DefaultedField<number>;
-              readonly max: DefaultedField<number>;
-              readonly multiplier: DefaultedField<number>;
-            }>
-          >;
-          readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
-        }>
-      >;
-      readonly groupSysFlag: DefaultedField<number>;
-      readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
-      readonly retryMaxTimes: DefaultedField<number>;
-      readonly retryQueueNums: DefaultedField<number>;
-      readonly subscriptionDataSet: BodyField<
-        readonly Fielded<{
-          readonly expression: DefaultedField<string>;
-          readonly expressionType: DefaultedField<string>;
-          readonly topic: DefaultedField<string>;
-          readonly version: DefaultedField<number>;
-        }>[]
-      >;
-      readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
-    }>[]
-  >;
-}>;
-export declare const decodeSubscriptionGroupWrapper: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly dataVersion: DefaultedField<
-    Fielded<{
-      readonly counter: DefaultedField<number>;
-      readonly stateVersion: DefaultedField<number>;
-      readonly timestamp: DefaultedField<number>;
-    }>
-  >;
-  readonly forbiddenTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<string, number>>>;
-  readonly subscriptionGroupTable: DefaultedField<
-    ReadonlyMap<
-      string,
-      Fielded<{
-        readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-        readonly brokerId: DefaultedField<number>;
-        readonly consumeBroadcastEnable: DefaultedField<boolean>;
-        readonly consumeEnable: DefaultedField<boolean>;
-        readonly consumeFromMinEnable: DefaultedField<boolean>;
-        readonly consumeMessageOrderly: DefaultedField<boolean>;
-        readonly consumeTimeoutMinute: DefaultedField<number>;
-        readonly groupName: DefaultedField<string>;
-        readonly groupRetryPolicy: DefaultedField<
-          Fielded<{
-            readonly customizedRetryPolicy: BodyField<
-              Fielded<{
-                readonly next: DefaultedField<readonly number[]>;
-              }>
-            >;
-            readonly exponentialRetryPolicy: BodyField<
-              Fielded<{
-                readonly initial: DefaultedField<number>;
-                readonly max: DefaultedField<number>;
-                readonly multiplier: DefaultedField<number>;
-              }>
-            >;
-            readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
-          }>
-        >;
-        readonly groupSysFlag: DefaultedField<number>;
-        readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
-        readonly retryMaxTimes: DefaultedField<number>;
-        readonly retryQueueNums: DefaultedField<number>;
-        readonly subscriptionDataSet: BodyField<
-          readonly Fielded<{
-            readonly expression: DefaultedField<string>;
-            readonly expressionType: DefaultedField<string>;
-            readonly topic: DefaultedField<string>;
-            readonly version: DefaultedField<number>;
-          }>[]
-        >;
-        readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
-      }>
-    >
-  >;
-}>;
-export declare const decodeSyncStateSet: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly syncStateSet: DefaultedField<readonly number[]>;
-  readonly syncStateSetEpoch: DefaultedField<number>;
-}>;
-export declare function decodeText(bytes: Uint8Array): string;
-export declare const decodeTopicConfig: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  attributes: DefaultedField<ReadonlyMap<string, string>>;
-  order: DefaultedField<boolean>;
-  perm: DefaultedField<number>;
-  readQueueNums: DefaultedField<number>;
-  topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-  topicName: DefaultedField<string>;
-  topicSysFlag: DefaultedField<number>;
-  writeQueueNums: DefaultedField<number>;
-}>;
-export declare const decodeTopicConfigAndMappingSerializeWrapper: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly dataVersion: DefaultedField<
-    Fielded<{
-      readonly counter: DefaultedField<number>;
-      readonly stateVersion: DefaultedField<number>;
-      readonly timestamp: DefaultedField<number>;
-    }>
-  >;
-  readonly mappingDataVersion: DefaultedField<
-    Fielded<{
-      readonly counter: DefaultedField<number>;
-      readonly stateVersion: DefaultedField<number>;
-      readonly timestamp: DefaultedField<number>;
-    }>
-  >;
-  readonly topicConfigTable: DefaultedField<
-    ReadonlyMap<
-      string,
-      Fielded<{
-        attributes: DefaultedField<ReadonlyMap<string, string>>;
-        order: DefaultedField<boolean>;
-        perm: DefaultedField<number>;
-        readQueueNums: DefaultedField<number>;
-        topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-        topicName: DefaultedField<string>;
-        topicSysFlag: DefaultedField<number>;
-        writeQueueNums: DefaultedField<number>;
-      }>
-    >
-  >;
-  readonly topicQueueMappingDetailMap: DefaultedField<
-    ReadonlyMap<
-      string,
-      Fielded<{
-        readonly bname: BodyField<string>;
-        readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-        readonly dirty: DefaultedField<boolean>;
-        readonly epoch: DefaultedField<number>;
-        readonly scope: DefaultedField<string>;
-        readonly topic: BodyField<string>;
-        readonly totalQueues: DefaultedField<number>;
-        readonly hostedQueues: DefaultedField<
-          ReadonlyMap<
-            number,
-            readonly Fielded<{
-              readonly bname: BodyField<string>;
-              readonly endOffset: DefaultedField<number>;
-              readonly gen: DefaultedField<number>;
-              readonly logicOffset: DefaultedField<number>;
-              readonly queueId: DefaultedField<number>;
-              readonly startOffset: DefaultedField<number>;
-              readonly timeOfEnd: DefaultedField<number>;
-              readonly timeOfStart: DefaultedField<number>;
-            }>[]
-          >
-        >;
-      }>
-    >
-  >;
-  readonly topicQueueMappingInfoMap: DefaultedField<
-    ReadonlyMap<
-      string,
-      Fielded<{
-        bname: BodyField<string>;
-        currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-        dirty: DefaultedField<boolean>;
-        epoch: DefaultedField<number>;
-        scope: DefaultedField<string>;
-        topic: BodyField<string>;
-        totalQueues: DefaultedField<number>;
-      }>
-    >
-  >;
-}>;
-export declare const decodeTopicConfigAndQueueMapping: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-  readonly order: DefaultedField<boolean>;
-  readonly perm: DefaultedField<number>;
-  readonly readQueueNums: DefaultedField<number>;
-  readonly topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-  readonly topicName: DefaultedField<string>;
-  readonly topicSysFlag: DefaultedField<number>;
-  readonly writeQueueNums: DefaultedField<number>;
-  readonly mappingDetail: BodyField<
-    Fielded<{
-      readonly bname: BodyField<string>;
-      readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-      readonly dirty: DefaultedField<boolean>;
-      readonly epoch: DefaultedField<number>;
-      readonly scope: DefaultedField<string>;
-      readonly topic: BodyField<string>;
-      readonly totalQueues: DefaultedField<number>;
-      readonly hostedQueues: DefaultedField<
-        ReadonlyMap<
-          number,
-          readonly Fielded<{
-            readonly bname: BodyField<string>;
-            readonly endOffset: DefaultedField<number>;
-            readonly gen: DefaultedField<number>;
-            readonly logicOffset: DefaultedField<number>;
-            readonly queueId: DefaultedField<number>;
-            readonly startOffset: DefaultedField<number>;
-            readonly timeOfEnd: DefaultedField<number>;
-            readonly timeOfStart: DefaultedField<number>;
-          }>[]
-        >
-      >;
-    }>
-  >;
-}>;
-export declare const decodeTopicConfigSerializeWrapper: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly dataVersion: DefaultedField<
-    Fielded<{
-      readonly counter: DefaultedField<number>;
-      readonly stateVersion: DefaultedField<number>;
-      readonly timestamp: DefaultedField<number>;
-    }>
-  >;
-  readonly topicConfigTable: DefaultedField<
-    ReadonlyMap<
-      string,
-      Fielded<{
-        attributes: DefaultedField<ReadonlyMap<string, string>>;
-        order: DefaultedField<boolean>;
-        perm: DefaultedField<number>;
-        readQueueNums: DefaultedField<number>;
-        topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-        topicName: DefaultedField<string>;
-        topicSysFlag: DefaultedField<number>;
-        writeQueueNums: DefaultedField<number>;
-      }>
-    >
-  >;
-}>;
-export declare const decodeTopicList: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly brokerAddr: BodyField<string>;
-  readonly topicList: DefaultedField<readonly string[]>;
-}>;
-export declare const decodeTopicQueueMappingDetail: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly bname: BodyField<string>;
-  readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-  readonly dirty: DefaultedField<boolean>;
-  readonly epoch: DefaultedField<number>;
-  readonly scope: DefaultedField<string>;
-  readonly topic: BodyField<string>;
-  readonly totalQueues: DefaultedField<number>;
-  readonly hostedQueues: DefaultedField<
-    ReadonlyMap<
-      number,
-      readonly Fielded<{
-        readonly bname: BodyField<string>;
-        readonly endOffset: DefaultedField<number>;
-        readonly gen: DefaultedField<number>;
-        readonly logicOffset: DefaultedField<number>;
-        readonly queueId: DefaultedField<number>;
-        readonly startOffset: DefaultedField<number>;
-        readonly timeOfEnd: DefaultedField<number>;
-        readonly timeOfStart: DefaultedField<number>;
-      }>[]
-    >
-  >;
-}>;
-export declare const decodeTopicQueueMappingSerializeWrapper: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly dataVersion: DefaultedField<
-    Fielded<{
-      readonly counter: DefaultedField<number>;
-      readonly stateVersion: DefaultedField<number>;
-      readonly timestamp: DefaultedField<number>;
-    }>
-  >;
-  readonly topicQueueMappingInfoMap: BodyField<
-    ReadonlyMap<
-      string,
-      Fielded<{
-        readonly bname: BodyField<string>;
-        readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-        readonly dirty: DefaultedField<boolean>;
-        readonly epoch: DefaultedField<number>;
-        readonly scope: DefaultedField<string>;
-        readonly topic: BodyField<string>;
-        readonly totalQueues: DefaultedField<number>;
-        readonly hostedQueues: DefaultedField<
-          ReadonlyMap<
-            number,
-            readonly Fielded<{
-              readonly bname: BodyField<string>;
-              readonly endOffset: DefaultedField<number>;
-              readonly gen: DefaultedField<number>;
-              readonly logicOffset: DefaultedField<number>;
-              readonly queueId: DefaultedField<number>;
-              readonly startOffset: DefaultedField<number>;
-              readonly timeOfEnd: DefaultedField<number>;
-              readonly timeOfStart: DefaultedField<number>;
-            }>[]
-          >
-        >;
-      }>
-    >
-  >;
-}>;
-export declare const decodeTopicRouteData: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly brokerDatas: DefaultedField<
-    readonly Fielded<{
-      readonly brokerAddrs: DefaultedField<ReadonlyMap<number, string>>;
-      readonly brokerName: DefaultedField<string>;
-      readonly cluster: DefaultedField<string>;
-      readonly enableActingMaster: DefaultedField<boolean>;
-      readonly zoneName: BodyField<string>;
-    }>[]
-  >;
-  readonly filterServerTable: DefaultedField<ReadonlyMap<string, readonly string[]>>;
-  readonly orderTopicConf: BodyField<string>;
-  readonly queueDatas: DefaultedField<
-    readonly Fielded<{
-      readonly brokerName: DefaultedField<string>;
-      readonly perm: DefaultedField<number>;
-      readonly readQueueNums: DefaultedField<number>;
-      readonly topicSysFlag: DefaultedField<number>;
-      readonly writeQueueNums: DefaultedField<number>;
-    }>[]
-  >;
-  readonly topicQueueMappingByBroker: BodyField<
-    ReadonlyMap<
-      string,
-      Fielded<{
-        bname: BodyField<string>;
-        currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-        dirty: DefaultedField<boolean>;
-        epoch: DefaultedField<number>;
-        scope: DefaultedField<string>;
-        topic: BodyField<string>;
-        totalQueues: DefaultedField<number>;
-      }>
-    >
-  >;
-}>;
-export declare const decodeTopicStatsTable: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly offsetTable: DefaultedField<
-    QueueEntries<
-      Fielded<{
-        readonly lastUpdateTimestamp: DefaultedField<number>;
-        readonly maxOffset: DefaultedField<number>;
-        readonly minOffset: DefaultedField<number>;
-      }>
-    >
-  >;
-  readonly topicPutTps: DefaultedField<number>;
-}>;
-export declare const decodeUnlockBatchRequestBody: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  clientId: DefaultedField<string>;
-  consumerGroup: DefaultedField<string>;
-  masterEpoch: BodyField<number>;
-  mqSet: DefaultedField<readonly MessageQueue[]>;
-  onlyThisBroker: DefaultedField<boolean>;
-}>;
-export declare const decodeUserInfo: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => Fielded<{
-  readonly password: BodyField<string>;
-  readonly userStatus: BodyField<string>;
-  readonly userType: BodyField<string>;
-  readonly username: BodyField<string>;
-}>;
-export declare const decodeUserList: (
-  source: Buffer | string | undefined,
-  limits?: Partial<JsonLimits>,
-) => readonly Fielded<{
-  readonly password: BodyField<string>;
-  readonly userStatus: BodyField<string>;
-  readonly userType: BodyField<string>;
-  readonly username: BodyField<string>;
-}>[];
-export declare function decompress(bytes: Buffer, type: CompressionType, sizeMax: number): Buffer;
-export declare const defaultFrameLimits: FrameLimits;
-export declare function defineCommand<const Q extends Fields, const R extends Fields>(
-  row: CommandRow<Q, R> & {
-    access: Access;
-  },
-): Command<Q, R>;
-export declare function defineCommand<const Q extends Fields, const R extends Fields>(
-  row: CommandRow<Q, R> & AccessOptions,
-): CheckedCommand<Q, R>;
 export declare function defineTopics<const D extends Readonly<Record<string, TopicDefinition>>>(definitions: D): Topics<D>;
 export declare function deliveryLogFields(): DeliveryLogFields | undefined;
-export declare function detached<T>(task: () => T): T;
-export declare const dlqTopic: (group: string) => string;
 export declare function drizzleAdapter<Tx, Sql>(
   db: DrizzleDatabase<Tx, Sql>,
   sql: (texts: TemplateStringsArray, ...values: unknown[]) => Sql,
@@ -16300,1479 +7909,22 @@ export declare function drizzleAdapter<Tx, Sql>(
     execute(query: Sql): PromiseLike<unknown>;
   }
 >;
-export declare function drizzleQueries<Sql>(
-  transaction: {
-    execute(query: Sql): PromiseLike<unknown>;
-  },
-  sql: DrizzleSql<Sql>,
-): PgQueries;
-export declare function drizzleTransactions<Tx, Sql>(
-  db: DrizzleDatabase<Tx, Sql>,
-  sql: (texts: TemplateStringsArray, ...values: unknown[]) => Sql,
-): SqlTransactions<
-  Tx & {
-    execute(query: Sql): PromiseLike<unknown>;
-  }
->;
-export declare function duration(field: string, value: number | undefined, fallback: number, min?: number): number;
-export declare const encodeAclInfo: (
-  value: Fielded<{
-    readonly policies: BodyField<
-      readonly Fielded<{
-        readonly entries: BodyField<
-          readonly Fielded<{
-            readonly actions: BodyField<readonly string[]>;
-            readonly decision: BodyField<string>;
-            readonly resource: BodyField<string>;
-            readonly sourceIps: BodyField<readonly string[]>;
-          }>[]
-        >;
-        readonly policyType: BodyField<string>;
-      }>[]
-    >;
-    readonly subject: BodyField<string>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeAclList: (
-  value: readonly Fielded<{
-    readonly policies: BodyField<
-      readonly Fielded<{
-        readonly entries: BodyField<
-          readonly Fielded<{
-            readonly actions: BodyField<readonly string[]>;
-            readonly decision: BodyField<string>;
-            readonly resource: BodyField<string>;
-            readonly sourceIps: BodyField<readonly string[]>;
-          }>[]
-        >;
-        readonly policyType: BodyField<string>;
-      }>[]
-    >;
-    readonly subject: BodyField<string>;
-  }>[],
-  style?: JsonStyle,
-) => Buffer;
-export declare function encodeAnswer<C extends Command>(command: C, header: HeaderOf<C['response']>): Map<string, string>;
-export declare const encodeBatchAckMessageRequestBody: (
-  value: Fielded<{
-    readonly acks: DefaultedField<
-      readonly Fielded<{
-        readonly b: DefaultedField<Buffer<ArrayBufferLike>>;
-        readonly c: DefaultedField<string>;
-        readonly it: DefaultedField<number>;
-        readonly pt: DefaultedField<number>;
-        readonly q: DefaultedField<number>;
-        readonly r: DefaultedField<string>;
-        readonly rq: DefaultedField<number>;
-        readonly so: DefaultedField<number>;
-        readonly t: DefaultedField<string>;
-      }>[]
-    >;
-    readonly brokerName: BodyField<string>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare function encodeBatchBody(items: readonly BatchItem[]): Buffer;
-export declare const encodeBrokerNameList: (value: readonly string[], style?: JsonStyle) => Buffer;
-export declare const encodeBrokerReplicasInfo: (
-  value: Fielded<{
-    readonly replicasInfoTable: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly inSyncReplicas: DefaultedField<
-            readonly Fielded<{
-              readonly alive: BodyField<boolean>;
-              readonly brokerAddress: DefaultedField<string>;
-              readonly brokerId: DefaultedField<number>;
-              readonly brokerName: DefaultedField<string>;
-            }>[]
-          >;
-          readonly masterAddress: BodyField<string>;
-          readonly masterBrokerId: BodyField<number>;
-          readonly masterEpoch: DefaultedField<number>;
-          readonly notInSyncReplicas: DefaultedField<
-            readonly Fielded<{
-              readonly alive: BodyField<boolean>;
-              readonly brokerAddress: DefaultedField<string>;
-              readonly brokerId: DefaultedField<number>;
-              readonly brokerName: DefaultedField<string>;
-            }>[]
-          >;
-          readonly syncStateSetEpoch: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeBrokerStatsData: (
-  value: Fielded<{
-    readonly statsDay: BodyField<
-      Fielded<{
-        readonly avgpt: DefaultedField<number>;
-        readonly sum: DefaultedField<number>;
-        readonly tps: DefaultedField<number>;
-      }>
-    >;
-    readonly statsHour: BodyField<
-      Fielded<{
-        readonly avgpt: DefaultedField<number>;
-        readonly sum: DefaultedField<number>;
-        readonly tps: DefaultedField<number>;
-      }>
-    >;
-    readonly statsMinute: BodyField<
-      Fielded<{
-        readonly avgpt: DefaultedField<number>;
-        readonly sum: DefaultedField<number>;
-        readonly tps: DefaultedField<number>;
-      }>
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeCheckClientRequestBody: (
-  value: Fielded<{
-    readonly clientId: DefaultedField<string>;
-    readonly group: DefaultedField<string>;
-    readonly namespace: BodyField<string>;
-    readonly subscriptionData: BodyField<
-      Fielded<{
-        readonly classFilterMode: DefaultedField<boolean>;
-        readonly codeSet: DefaultedField<readonly number[]>;
-        readonly expressionType: DefaultedField<string>;
-        readonly subString: DefaultedField<string>;
-        readonly subVersion: DefaultedField<number>;
-        readonly tagsSet: DefaultedField<readonly string[]>;
-        readonly topic: DefaultedField<string>;
-      }>
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeCheckRocksdbCqWriteResult: (
-  value: Fielded<{
-    readonly checkResult: BodyField<string>;
-    readonly checkStatus: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeClusterInfo: (
-  value: Fielded<{
-    readonly brokerAddrTable: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly brokerAddrs: DefaultedField<ReadonlyMap<number, string>>;
-          readonly brokerName: DefaultedField<string>;
-          readonly cluster: DefaultedField<string>;
-          readonly enableActingMaster: DefaultedField<boolean>;
-          readonly zoneName: BodyField<string>;
-        }>
-      >
-    >;
-    readonly clusterAddrTable: DefaultedField<ReadonlyMap<string, readonly string[]>>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare function encodeCompressedRegisterBrokerBody(body: RegisterBrokerBody): Buffer;
-export declare const encodeConsumeMessageDirectlyResult: (
-  value: Fielded<{
-    readonly autoCommit: DefaultedField<boolean>;
-    readonly consumeResult: BodyField<'CR_COMMIT' | 'CR_LATER' | 'CR_RETURN_NULL' | 'CR_ROLLBACK' | 'CR_SUCCESS' | 'CR_THROW_EXCEPTION'>;
-    readonly order: DefaultedField<boolean>;
-    readonly remark: BodyField<string>;
-    readonly spentTimeMills: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeConsumeStats: (
-  value: Fielded<{
-    readonly consumeTps: DefaultedField<number>;
-    readonly offsetTable: DefaultedField<
-      QueueEntries<
-        Fielded<{
-          readonly brokerOffset: DefaultedField<number>;
-          readonly consumerOffset: DefaultedField<number>;
-          readonly doneCount: BodyField<number>;
-          readonly lastTimestamp: DefaultedField<number>;
-          readonly leaseCount: BodyField<number>;
-          readonly leases: BodyField<
-            readonly Fielded<{
-              readonly queueOffset: DefaultedField<number>;
-              readonly untilMs: DefaultedField<number>;
-            }>[]
-          >;
-          readonly pullOffset: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeConsumeStatsList: (
-  value: Fielded<{
-    readonly brokerAddr: BodyField<string>;
-    readonly consumeStatsList: DefaultedField<
-      readonly ReadonlyMap<
-        string,
-        readonly Fielded<{
-          readonly consumeTps: DefaultedField<number>;
-          readonly offsetTable: DefaultedField<
-            QueueEntries<
-              Fielded<{
-                readonly brokerOffset: DefaultedField<number>;
-                readonly consumerOffset: DefaultedField<number>;
-                readonly doneCount: BodyField<number>;
-                readonly lastTimestamp: DefaultedField<number>;
-                readonly leaseCount: BodyField<number>;
-                readonly leases: BodyField<
-                  readonly Fielded<{
-                    readonly queueOffset: DefaultedField<number>;
-                    readonly untilMs: DefaultedField<number>;
-                  }>[]
-                >;
-                readonly pullOffset: DefaultedField<number>;
-              }>
-            >
-          >;
-        }>[]
-      >[]
-    >;
-    readonly totalDiff: DefaultedField<number>;
-    readonly totalInflightDiff: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeConsumerConnection: (
-  value: Fielded<{
-    readonly connectionSet: DefaultedField<
-      readonly Fielded<{
-        readonly clientAddr: DefaultedField<string>;
-        readonly clientId: DefaultedField<string>;
-        readonly language: BodyField<
-          'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
-        >;
-        readonly version: DefaultedField<number>;
-      }>[]
-    >;
-    readonly consumeFromWhere: BodyField<
-      | 'CONSUME_FROM_FIRST_OFFSET'
-      | 'CONSUME_FROM_LAST_OFFSET'
-      | 'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST'
-      | 'CONSUME_FROM_MAX_OFFSET'
-      | 'CONSUME_FROM_MIN_OFFSET'
-      | 'CONSUME_FROM_TIMESTAMP'
-    >;
-    readonly consumeType: BodyField<'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY' | 'CONSUME_POP'>;
-    readonly messageModel: BodyField<'BROADCASTING' | 'CLUSTERING' | 'LITE_SELECTIVE'>;
-    readonly subscriptionTable: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly classFilterMode: DefaultedField<boolean>;
-          readonly codeSet: DefaultedField<readonly number[]>;
-          readonly expressionType: DefaultedField<string>;
-          readonly subString: DefaultedField<string>;
-          readonly subVersion: DefaultedField<number>;
-          readonly tagsSet: DefaultedField<readonly string[]>;
-          readonly topic: DefaultedField<string>;
-        }>
-      >
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeConsumerOffsetSerializeWrapper: (
-  value: Fielded<{
-    readonly dataVersion: BodyField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly offsetTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<number, number>>>;
-    readonly pendingResetTable: BodyField<ReadonlyMap<string, ReadonlyMap<number, number>>>;
-    readonly popTable: BodyField<Buffer<ArrayBufferLike>>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeConsumerRunningInfo: (
-  value: Fielded<{
-    readonly jstack: BodyField<string>;
-    readonly mqPopTable: DefaultedField<
-      QueueEntries<
-        Fielded<{
-          readonly droped: DefaultedField<boolean>;
-          readonly lastPopTimestamp: DefaultedField<number>;
-          readonly waitAckCount: DefaultedField<number>;
-        }>
-      >
-    >;
-    readonly mqTable: DefaultedField<
-      QueueEntries<
-        Fielded<{
-          readonly cachedMsgCount: DefaultedField<number>;
-          readonly cachedMsgMaxOffset: DefaultedField<number>;
-          readonly cachedMsgMinOffset: DefaultedField<number>;
-          readonly cachedMsgSizeInMiB: DefaultedField<number>;
-          readonly commitOffset: DefaultedField<number>;
-          readonly droped: DefaultedField<boolean>;
-          readonly lastConsumeTimestamp: DefaultedField<number>;
-          readonly lastLockTimestamp: DefaultedField<number>;
-          readonly lastPullTimestamp: DefaultedField<number>;
-          readonly locked: DefaultedField<boolean>;
-          readonly transactionMsgCount: DefaultedField<number>;
-          readonly transactionMsgMaxOffset: DefaultedField<number>;
-          readonly transactionMsgMinOffset: DefaultedField<number>;
-          readonly tryUnlockTimes: DefaultedField<number>;
-        }>
-      >
-    >;
-    readonly properties: DefaultedField<ReadonlyMap<string, string>>;
-    readonly statusTable: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly consumeFailedMsgs: DefaultedField<number>;
-          readonly consumeFailedTPS: DefaultedField<number>;
-          readonly consumeOKTPS: DefaultedField<number>;
-          readonly consumeRT: DefaultedField<number>;
-          readonly pullRT: DefaultedField<number>;
-          readonly pullTPS: DefaultedField<number>;
-        }>
-      >
-    >;
-    readonly subscriptionSet: DefaultedField<
-      readonly Fielded<{
-        readonly classFilterMode: DefaultedField<boolean>;
-        readonly codeSet: DefaultedField<readonly number[]>;
-        readonly expressionType: DefaultedField<string>;
-        readonly subString: DefaultedField<string>;
-        readonly subVersion: DefaultedField<number>;
-        readonly tagsSet: DefaultedField<readonly string[]>;
-        readonly topic: DefaultedField<string>;
-      }>[]
-    >;
-    readonly userConsumerInfo: DefaultedField<ReadonlyMap<string, string>>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeCreateTopicListRequestBody: (
-  value: Fielded<{
-    readonly topicConfigList: DefaultedField<
-      readonly Fielded<{
-        attributes: DefaultedField<ReadonlyMap<string, string>>;
-        order: DefaultedField<boolean>;
-        perm: DefaultedField<number>;
-        readQueueNums: DefaultedField<number>;
-        topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-        topicName: DefaultedField<string>;
-        topicSysFlag: DefaultedField<number>;
-        writeQueueNums: DefaultedField<number>;
-      }>[]
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeDataVersion: (
-  value: Fielded<{
-    readonly counter: DefaultedField<number>;
-    readonly stateVersion: DefaultedField<number>;
-    readonly timestamp: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeElectMasterResponseBody: (
-  value: Fielded<{
-    readonly brokerMemberGroup: BodyField<
-      Fielded<{
-        readonly brokerAddrs: DefaultedField<ReadonlyMap<number, string>>;
-        readonly brokerName: DefaultedField<string>;
-        readonly cluster: DefaultedField<string>;
-      }>
-    >;
-    readonly syncStateSet: DefaultedField<readonly number[]>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeEpochEntryCache: (
-  value: Fielded<{
-    readonly brokerId: DefaultedField<number>;
-    readonly brokerName: BodyField<string>;
-    readonly clusterName: BodyField<string>;
-    readonly epochList: DefaultedField<
-      readonly Fielded<{
-        readonly endOffset: DefaultedField<number>;
-        readonly epoch: DefaultedField<number>;
-        readonly startOffset: DefaultedField<number>;
-      }>[]
-    >;
-    readonly maxOffset: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare function encodeFields<F extends Fields>(fields: F, header: HeaderOf<F>, naming?: Naming): Map<string, string>;
-export declare function encodeFrame(frame: Frame, bodyParts?: readonly Buffer[]): Buffer[];
-export declare const encodeGetBrokerLiteInfoResponseBody: (
-  value: Fielded<{
-    readonly cqTableSize: DefaultedField<number>;
-    readonly currentLmqNum: DefaultedField<number>;
-    readonly eventMapSize: DefaultedField<number>;
-    readonly groupMeta: BodyField<ReadonlyMap<string, readonly string[]>>;
-    readonly liteSubscriptionCount: DefaultedField<number>;
-    readonly maxLmqNum: DefaultedField<number>;
-    readonly offsetTableSize: DefaultedField<number>;
-    readonly orderInfoCount: DefaultedField<number>;
-    readonly storeType: BodyField<string>;
-    readonly topicMeta: BodyField<ReadonlyMap<string, number>>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeGetBrokerMemberGroupResponseBody: (
-  value: Fielded<{
-    readonly brokerMemberGroup: BodyField<
-      Fielded<{
-        readonly brokerAddrs: DefaultedField<ReadonlyMap<number, string>>;
-        readonly brokerName: DefaultedField<string>;
-        readonly cluster: DefaultedField<string>;
-      }>
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeGetConsumerListByGroupResponseBody: (
-  value: Fielded<{
-    readonly consumerIdList: DefaultedField<readonly string[]>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeGetConsumerStatusBody: (
-  value: Fielded<{
-    readonly consumerTable: DefaultedField<ReadonlyMap<string, QueueEntries<number>>>;
-    readonly messageQueueTable: DefaultedField<QueueEntries<number>>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeGetLiteClientInfoResponseBody: (
-  value: Fielded<{
-    readonly clientId: BodyField<string>;
-    readonly group: BodyField<string>;
-    readonly lastAccessTime: DefaultedField<number>;
-    readonly lastConsumeTime: DefaultedField<number>;
-    readonly liteTopicCount: DefaultedField<number>;
-    readonly liteTopicSet: BodyField<readonly string[]>;
-    readonly parentTopic: BodyField<string>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeGetLiteGroupInfoResponseBody: (
-  value: Fielded<{
-    readonly earliestUnconsumedTimestamp: DefaultedField<number>;
-    readonly group: BodyField<string>;
-    readonly lagCountTopK: BodyField<
-      readonly Fielded<{
-        readonly earliestUnconsumedTimestamp: DefaultedField<number>;
-        readonly lagCount: DefaultedField<number>;
-        readonly liteTopic: BodyField<string>;
-      }>[]
-    >;
-    readonly lagTimestampTopK: BodyField<
-      readonly Fielded<{
-        readonly earliestUnconsumedTimestamp: DefaultedField<number>;
-        readonly lagCount: DefaultedField<number>;
-        readonly liteTopic: BodyField<string>;
-      }>[]
-    >;
-    readonly liteTopic: BodyField<string>;
-    readonly liteTopicOffsetWrapper: BodyField<
-      Fielded<{
-        readonly brokerOffset: DefaultedField<number>;
-        readonly consumerOffset: DefaultedField<number>;
-        readonly doneCount: BodyField<number>;
-        readonly lastTimestamp: DefaultedField<number>;
-        readonly leaseCount: BodyField<number>;
-        readonly leases: BodyField<
-          readonly Fielded<{
-            readonly queueOffset: DefaultedField<number>;
-            readonly untilMs: DefaultedField<number>;
-          }>[]
-        >;
-        readonly pullOffset: DefaultedField<number>;
-      }>
-    >;
-    readonly parentTopic: BodyField<string>;
-    readonly totalLagCount: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeGetLiteTopicInfoResponseBody: (
-  value: Fielded<{
-    readonly liteTopic: BodyField<string>;
-    readonly parentTopic: BodyField<string>;
-    readonly shardingToBroker: DefaultedField<boolean>;
-    readonly subscriber: BodyField<
-      readonly Fielded<{
-        readonly clientId: DefaultedField<string>;
-        readonly group: DefaultedField<string>;
-      }>[]
-    >;
-    readonly topicOffset: BodyField<
-      Fielded<{
-        readonly lastUpdateTimestamp: DefaultedField<number>;
-        readonly maxOffset: DefaultedField<number>;
-        readonly minOffset: DefaultedField<number>;
-      }>
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeGetParentTopicInfoResponseBody: (
-  value: Fielded<{
-    readonly groups: BodyField<readonly string[]>;
-    readonly liteTopicCount: DefaultedField<number>;
-    readonly lmqNum: DefaultedField<number>;
-    readonly topic: BodyField<string>;
-    readonly ttl: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeGroupForbidden: (
-  value: Fielded<{
-    readonly group: DefaultedField<string>;
-    readonly readable: BodyField<boolean>;
-    readonly topic: DefaultedField<string>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeGroupList: (
-  value: Fielded<{
-    readonly groupList: DefaultedField<readonly string[]>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeHARuntimeInfo: (
-  value: Fielded<{
-    readonly haClientRuntimeInfo: DefaultedField<
-      Fielded<{
-        readonly lastReadTimestamp: DefaultedField<number>;
-        readonly lastWriteTimestamp: DefaultedField<number>;
-        readonly masterAddr: BodyField<string>;
-        readonly masterFlushOffset: DefaultedField<number>;
-        readonly maxOffset: DefaultedField<number>;
-        readonly transferredByteInSecond: DefaultedField<number>;
-      }>
-    >;
-    readonly haConnectionInfo: DefaultedField<
-      readonly Fielded<{
-        readonly addr: BodyField<string>;
-        readonly diff: DefaultedField<number>;
-        readonly inSync: DefaultedField<boolean>;
-        readonly slaveAckOffset: DefaultedField<number>;
-        readonly transferFromWhere: DefaultedField<number>;
-        readonly transferredByteInSecond: DefaultedField<number>;
-      }>[]
-    >;
-    readonly inSyncSlaveNums: DefaultedField<number>;
-    readonly master: DefaultedField<boolean>;
-    readonly masterCommitLogMaxOffset: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeHeartbeatData: (
-  value: Fielded<{
-    readonly clientID: DefaultedField<string>;
-    readonly consumerDataSet: DefaultedField<
-      readonly Fielded<{
-        readonly consumeFromWhere: BodyField<
-          | 'CONSUME_FROM_FIRST_OFFSET'
-          | 'CONSUME_FROM_LAST_OFFSET'
-          | 'CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST'
-          | 'CONSUME_FROM_MAX_OFFSET'
-          | 'CONSUME_FROM_MIN_OFFSET'
-          | 'CONSUME_FROM_TIMESTAMP'
-        >;
-        readonly consumeType: BodyField<'CONSUME_ACTIVELY' | 'CONSUME_PASSIVELY' | 'CONSUME_POP'>;
-        readonly groupName: DefaultedField<string>;
-        readonly messageModel: BodyField<'BROADCASTING' | 'CLUSTERING' | 'LITE_SELECTIVE'>;
-        readonly subscriptionDataSet: DefaultedField<
-          readonly Fielded<{
-            readonly classFilterMode: DefaultedField<boolean>;
-            readonly codeSet: DefaultedField<readonly number[]>;
-            readonly expressionType: DefaultedField<string>;
-            readonly subString: DefaultedField<string>;
-            readonly subVersion: DefaultedField<number>;
-            readonly tagsSet: DefaultedField<readonly string[]>;
-            readonly topic: DefaultedField<string>;
-          }>[]
-        >;
-        readonly unitMode: DefaultedField<boolean>;
-      }>[]
-    >;
-    readonly heartbeatFingerprint: DefaultedField<number>;
-    readonly producerDataSet: DefaultedField<
-      readonly Fielded<{
-        readonly groupName: DefaultedField<string>;
-      }>[]
-    >;
-    readonly withoutSub: DefaultedField<boolean>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeKVTable: (
-  value: Fielded<{
-    readonly table: DefaultedField<ReadonlyMap<string, string>>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeLiteSubscriptionCtlRequestBody: (
-  value: Fielded<{
-    readonly subscriptionSet: DefaultedField<
-      readonly Fielded<{
-        readonly action: BodyField<'COMPLETE_ADD' | 'COMPLETE_REMOVE' | 'PARTIAL_ADD' | 'PARTIAL_REMOVE'>;
-        readonly clientId: DefaultedField<string>;
-        readonly group: DefaultedField<string>;
-        readonly liteTopicSet: BodyField<readonly string[]>;
-        readonly offsetOption: BodyField<
-          Fielded<{
-            readonly type: BodyField<'OFFSET' | 'POLICY' | 'TAIL_N' | 'TIMESTAMP'>;
-            readonly value: DefaultedField<number>;
-          }>
-        >;
-        readonly topic: DefaultedField<string>;
-        readonly version: DefaultedField<number>;
-      }>[]
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeLockBatchRequestBody: (
-  value: Fielded<{
-    clientId: DefaultedField<string>;
-    consumerGroup: DefaultedField<string>;
-    masterEpoch: BodyField<number>;
-    mqSet: DefaultedField<readonly MessageQueue[]>;
-    onlyThisBroker: DefaultedField<boolean>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeLockBatchResponseBody: (
-  value: Fielded<{
-    readonly holder: BodyField<string>;
-    readonly lockOKMQSet: DefaultedField<readonly MessageQueue[]>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeMessageRequestModeSerializeWrapper: (
-  value: Fielded<{
-    readonly messageRequestModeMap: DefaultedField<
-      ReadonlyMap<
-        string,
-        ReadonlyMap<
-          string,
-          Fielded<{
-            readonly consumerGroup: DefaultedField<string>;
-            readonly mode: DefaultedField<'POP' | 'PULL'>;
-            readonly popShareQueueNum: DefaultedField<number>;
-            readonly topic: DefaultedField<string>;
-          }>
-        >
-      >
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeOffsetMovedEvent: (
-  value: Fielded<{
-    readonly consumerGroup: DefaultedField<string>;
-    readonly messageQueue: BodyField<MessageQueue>;
-    readonly offsetNew: DefaultedField<number>;
-    readonly offsetRequest: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodePopHandle: (handle: PopHandle) => string;
-export declare function encodePopLists(queues: readonly PoppedQueue[]): PopLists;
-export declare function encodePopTable({ logEnd, entries }: PopTableContent): Buffer;
-export declare const encodeProducerConnection: (
-  value: Fielded<{
-    readonly connectionSet: DefaultedField<
-      readonly Fielded<{
-        readonly clientAddr: DefaultedField<string>;
-        readonly clientId: DefaultedField<string>;
-        readonly language: BodyField<
-          'CPP' | 'DELPHI' | 'DOTNET' | 'ERLANG' | 'GO' | 'HTTP' | 'JAVA' | 'NODE_JS' | 'OMS' | 'OTHER' | 'PHP' | 'PYTHON' | 'RUBY' | 'RUST'
-        >;
-        readonly version: DefaultedField<number>;
-      }>[]
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeProducerTableInfo: (
-  value: Fielded<{
-    readonly data: DefaultedField<
-      ReadonlyMap<
-        string,
-        readonly Fielded<{
-          readonly clientId: DefaultedField<string>;
-          readonly language: BodyField<
-            | 'CPP'
-            | 'DELPHI'
-            | 'DOTNET'
-            | 'ERLANG'
-            | 'GO'
-            | 'HTTP'
-            | 'JAVA'
-            | 'NODE_JS'
-            | 'OMS'
-            | 'OTHER'
-            | 'PHP'
-            | 'PYTHON'
-            | 'RUBY'
-            | 'RUST'
-          >;
-          readonly lastUpdateTimestamp: DefaultedField<number>;
-          readonly remoteIP: DefaultedField<string>;
-          readonly version: DefaultedField<number>;
-        }>[]
-      >
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeQueryAssignmentRequestBody: (
-  value: Fielded<{
-    readonly clientId: DefaultedField<string>;
-    readonly consumerGroup: DefaultedField<string>;
-    readonly messageModel: BodyField<'BROADCASTING' | 'CLUSTERING' | 'LITE_SELECTIVE'>;
-    readonly strategyName: BodyField<string>;
-    readonly topic: DefaultedField<string>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeQueryAssignmentResponseBody: (
-  value: Fielded<{
-    readonly messageQueueAssignments: DefaultedField<
-      readonly Fielded<{
-        readonly attachments: BodyField<ReadonlyMap<string, string>>;
-        readonly messageQueue: BodyField<MessageQueue>;
-        readonly mode: DefaultedField<'POP' | 'PULL'>;
-      }>[]
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeQueryConsumeQueueResponseBody: (
-  value: Fielded<{
-    readonly filterData: BodyField<string>;
-    readonly maxQueueIndex: DefaultedField<number>;
-    readonly minQueueIndex: DefaultedField<number>;
-    readonly queueData: BodyField<
-      readonly Fielded<{
-        readonly bitMap: BodyField<string>;
-        readonly eval: DefaultedField<boolean>;
-        readonly extendDataJson: BodyField<string>;
-        readonly msg: BodyField<string>;
-        readonly physicOffset: DefaultedField<number>;
-        readonly physicSize: DefaultedField<number>;
-        readonly tagsCode: DefaultedField<bigint>;
-      }>[]
-    >;
-    readonly subscriptionData: BodyField<
-      Fielded<{
-        readonly classFilterMode: DefaultedField<boolean>;
-        readonly codeSet: DefaultedField<readonly number[]>;
-        readonly expressionType: DefaultedField<string>;
-        readonly subString: DefaultedField<string>;
-        readonly subVersion: DefaultedField<number>;
-        readonly tagsSet: DefaultedField<readonly string[]>;
-        readonly topic: DefaultedField<string>;
-      }>
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeQueryConsumeTimeSpanBody: (
-  value: Fielded<{
-    readonly consumeTimeSpanSet: DefaultedField<
-      readonly Fielded<{
-        readonly consumeTimeStamp: DefaultedField<number>;
-        readonly consumeTimeStampStr: BodyField<string>;
-        readonly delayTime: DefaultedField<number>;
-        readonly maxTimeStamp: DefaultedField<number>;
-        readonly maxTimeStampStr: BodyField<string>;
-        readonly messageQueue: BodyField<MessageQueue>;
-        readonly minTimeStamp: DefaultedField<number>;
-        readonly minTimeStampStr: BodyField<string>;
-      }>[]
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeQueryCorrectionOffsetBody: (
-  value: Fielded<{
-    readonly correctionOffsets: DefaultedField<ReadonlyMap<number, number>>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeQuerySubscriptionResponseBody: (
-  value: Fielded<{
-    readonly group: DefaultedField<string>;
-    readonly subscriptionData: BodyField<
-      Fielded<{
-        readonly classFilterMode: DefaultedField<boolean>;
-        readonly codeSet: DefaultedField<readonly number[]>;
-        readonly expressionType: DefaultedField<string>;
-        readonly subString: DefaultedField<string>;
-        readonly subVersion: DefaultedField<number>;
-        readonly tagsSet: DefaultedField<readonly string[]>;
-        readonly topic: DefaultedField<string>;
-      }>
-    >;
-    readonly topic: DefaultedField<string>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare function encodeRecallHandle({ topic, brokerName, time, messageId }: RecallHandle): string;
-export declare function encodeRecord(target: Buffer, at: number, content: RecordOf<Properties>, place: RecordPlace): number;
-export declare const encodeRegisterBrokerBody: (
-  value: Fielded<{
-    readonly filterServerList: DefaultedField<readonly string[]>;
-    readonly topicConfigSerializeWrapper: DefaultedField<
-      Fielded<{
-        readonly dataVersion: DefaultedField<
-          Fielded<{
-            readonly counter: DefaultedField<number>;
-            readonly stateVersion: DefaultedField<number>;
-            readonly timestamp: DefaultedField<number>;
-          }>
-        >;
-        readonly mappingDataVersion: DefaultedField<
-          Fielded<{
-            readonly counter: DefaultedField<number>;
-            readonly stateVersion: DefaultedField<number>;
-            readonly timestamp: DefaultedField<number>;
-          }>
-        >;
-        readonly topicConfigTable: DefaultedField<
-          ReadonlyMap<
-            string,
-            Fielded<{
-              attributes: DefaultedField<ReadonlyMap<string, string>>;
-              order: DefaultedField<boolean>;
-              perm: DefaultedField<number>;
-              readQueueNums: DefaultedField<number>;
-              topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-              topicName: DefaultedField<string>;
-              topicSysFlag: DefaultedField<number>;
-              writeQueueNums: DefaultedField<number>;
-            }>
-          >
-        >;
-        readonly topicQueueMappingDetailMap: DefaultedField<
-          ReadonlyMap<
-            string,
-            Fielded<{
-              readonly bname: BodyField<string>;
-              readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-              readonly dirty: DefaultedField<boolean>;
-              readonly epoch: DefaultedField<number>;
-              readonly scope: DefaultedField<string>;
-              readonly topic: BodyField<string>;
-              readonly totalQueues: DefaultedField<number>;
-              readonly hostedQueues: DefaultedField<
-                ReadonlyMap<
-                  number,
-                  readonly Fielded<{
-                    readonly bname: BodyField<string>;
-                    readonly endOffset: DefaultedField<number>;
-                    readonly gen: DefaultedField<number>;
-                    readonly logicOffset: DefaultedField<number>;
-                    readonly queueId: DefaultedField<number>;
-                    readonly startOffset: DefaultedField<number>;
-                    readonly timeOfEnd: DefaultedField<number>;
-                    readonly timeOfStart: DefaultedField<number>;
-                  }>[]
-                >
-              >;
-            }>
-          >
-        >;
-        readonly topicQueueMappingInfoMap: DefaultedField<
-          ReadonlyMap<
-            string,
-            Fielded<{
-              bname: BodyField<string>;
-              currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-              dirty: DefaultedField<boolean>;
-              epoch: DefaultedField<number>;
-              scope: DefaultedField<string>;
-              topic: BodyField<string>;
-              totalQueues: DefaultedField<number>;
-            }>
-          >
-        >;
-      }>
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare function encodeRequest<C extends Command>(command: C, header: HeaderOf<C['request']>): Map<string, string>;
-export declare const encodeResetOffsetBody: (
-  value: Fielded<{
-    readonly offsetTable: DefaultedField<QueueEntries<number>>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeResetOffsetBodyForC: (
-  value: Fielded<{
-    readonly offsetTable: DefaultedField<
-      readonly Fielded<{
-        readonly brokerName: DefaultedField<string>;
-        readonly offset: DefaultedField<number>;
-        readonly queueId: DefaultedField<number>;
-        readonly topic: DefaultedField<string>;
-      }>[]
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeSetMessageRequestModeRequestBody: (
-  value: Fielded<{
-    readonly consumerGroup: DefaultedField<string>;
-    readonly mode: DefaultedField<'POP' | 'PULL'>;
-    readonly popShareQueueNum: DefaultedField<number>;
-    readonly topic: DefaultedField<string>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeSubscriptionGroupConfig: (
-  value: Fielded<{
-    readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-    readonly brokerId: DefaultedField<number>;
-    readonly consumeBroadcastEnable: DefaultedField<boolean>;
-    readonly consumeEnable: DefaultedField<boolean>;
-    readonly consumeFromMinEnable: DefaultedField<boolean>;
-    readonly consumeMessageOrderly: DefaultedField<boolean>;
-    readonly consumeTimeoutMinute: DefaultedField<number>;
-    readonly groupName: DefaultedField<string>;
-    readonly groupRetryPolicy: DefaultedField<
-      Fielded<{
-        readonly customizedRetryPolicy: BodyField<
-          Fielded<{
-            readonly next: DefaultedField<readonly number[]>;
-          }>
-        >;
-        readonly exponentialRetryPolicy: BodyField<
-          Fielded<{
-            readonly initial: DefaultedField<number>;
-            readonly max: DefaultedField<number>;
-            readonly multiplier: DefaultedField<number>;
-          }>
-        >;
-        readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
-      }>
-    >;
-    readonly groupSysFlag: DefaultedField<number>;
-    readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
-    readonly retryMaxTimes: DefaultedField<number>;
-    readonly retryQueueNums: DefaultedField<number>;
-    readonly subscriptionDataSet: BodyField<
-      readonly Fielded<{
-        readonly expression: DefaultedField<string>;
-        readonly expressionType: DefaultedField<string>;
-        readonly topic: DefaultedField<string>;
-        readonly version: DefaultedField<number>;
-      }>[]
-    >;
-    readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeSubscriptionGroupList: (
-  value: Fielded<{
-    readonly groupConfigList: DefaultedField<
-      readonly Fielded<{
-        readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-        readonly brokerId: DefaultedField<number>;
-        readonly consumeBroadcastEnable: DefaultedField<boolean>;
-        readonly consumeEnable: DefaultedField<boolean>;
-        readonly consumeFromMinEnable: DefaultedField<boolean>;
-        readonly consumeMessageOrderly: DefaultedField<boolean>;
-        readonly consumeTimeoutMinute: DefaultedField<number>;
-        readonly groupName: DefaultedField<string>;
-        readonly groupRetryPolicy: DefaultedField<
-          Fielded<{
-            readonly customizedRetryPolicy: BodyField<
-              Fielded<{
-                readonly next: DefaultedField<readonly number[]>;
-              }>
-            >;
-            readonly exponentialRetryPolicy: BodyField<
-              Fielded<{
-                readonly initial: DefaultedField<number>;
-                readonly max: DefaultedField<number>;
-                readonly multiplier: DefaultedField<number>;
-              }>
-            >;
-            readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
-          }>
-        >;
-        readonly groupSysFlag: DefaultedField<number>;
-        readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
-        readonly retryMaxTimes: DefaultedField<number>;
-        readonly retryQueueNums: DefaultedField<number>;
-        readonly subscriptionDataSet: BodyField<
-          readonly Fielded<{
-            readonly expression: DefaultedField<string>;
-            readonly expressionType: DefaultedField<string>;
-            readonly topic: DefaultedField<string>;
-            readonly version: DefaultedField<number>;
-          }>[]
-        >;
-        readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
-      }>[]
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeSubscriptionGroupWrapper: (
-  value: Fielded<{
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly forbiddenTable: DefaultedField<ReadonlyMap<string, ReadonlyMap<string, number>>>;
-    readonly subscriptionGroupTable: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-          readonly brokerId: DefaultedField<number>;
-          readonly consumeBroadcastEnable: DefaultedField<boolean>;
-          readonly consumeEnable: DefaultedField<boolean>;
-          readonly consumeFromMinEnable: DefaultedField<boolean>;
-          readonly consumeMessageOrderly: DefaultedField<boolean>;
-          readonly consumeTimeoutMinute: DefaultedField<number>;
-          readonly groupName: DefaultedField<string>;
-          readonly groupRetryPolicy: DefaultedField<
-            Fielded<{
-              readonly customizedRetryPolicy: BodyField<
-                Fielded<{
-                  readonly next: DefaultedField<readonly number[]>;
-                }>
-              >;
-              readonly exponentialRetryPolicy: BodyField<
-                Fielded<{
-                  readonly initial: DefaultedField<number>;
-                  readonly max: DefaultedField<number>;
-                  readonly multiplier: DefaultedField<number>;
-                }>
-              >;
-              readonly type: DefaultedField<'CUSTOMIZED' | 'EXPONENTIAL'>;
-            }>
-          >;
-          readonly groupSysFlag: DefaultedField<number>;
-          readonly notifyConsumerIdsChangedEnable: DefaultedField<boolean>;
-          readonly retryMaxTimes: DefaultedField<number>;
-          readonly retryQueueNums: DefaultedField<number>;
-          readonly subscriptionDataSet: BodyField<
-            readonly Fielded<{
-              readonly expression: DefaultedField<string>;
-              readonly expressionType: DefaultedField<string>;
-              readonly topic: DefaultedField<string>;
-              readonly version: DefaultedField<number>;
-            }>[]
-          >;
-          readonly whichBrokerWhenConsumeSlowly: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeSyncStateSet: (
-  value: Fielded<{
-    readonly syncStateSet: DefaultedField<readonly number[]>;
-    readonly syncStateSetEpoch: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeTopicConfig: (
-  value: Fielded<{
-    attributes: DefaultedField<ReadonlyMap<string, string>>;
-    order: DefaultedField<boolean>;
-    perm: DefaultedField<number>;
-    readQueueNums: DefaultedField<number>;
-    topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-    topicName: DefaultedField<string>;
-    topicSysFlag: DefaultedField<number>;
-    writeQueueNums: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeTopicConfigAndMappingSerializeWrapper: (
-  value: Fielded<{
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly mappingDataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly topicConfigTable: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          attributes: DefaultedField<ReadonlyMap<string, string>>;
-          order: DefaultedField<boolean>;
-          perm: DefaultedField<number>;
-          readQueueNums: DefaultedField<number>;
-          topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-          topicName: DefaultedField<string>;
-          topicSysFlag: DefaultedField<number>;
-          writeQueueNums: DefaultedField<number>;
-        }>
-      >
-    >;
-    readonly topicQueueMappingDetailMap: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly bname: BodyField<string>;
-          readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-          readonly dirty: DefaultedField<boolean>;
-          readonly epoch: DefaultedField<number>;
-          readonly scope: DefaultedField<string>;
-          readonly topic: BodyField<string>;
-          readonly totalQueues: DefaultedField<number>;
-          readonly hostedQueues: DefaultedField<
-            ReadonlyMap<
-              number,
-              readonly Fielded<{
-                readonly bname: BodyField<string>;
-                readonly endOffset: DefaultedField<number>;
-                readonly gen: DefaultedField<number>;
-                readonly logicOffset: DefaultedField<number>;
-                readonly queueId: DefaultedField<number>;
-                readonly startOffset: DefaultedField<number>;
-                readonly timeOfEnd: DefaultedField<number>;
-                readonly timeOfStart: DefaultedField<number>;
-              }>[]
-            >
-          >;
-        }>
-      >
-    >;
-    readonly topicQueueMappingInfoMap: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          bname: BodyField<string>;
-          currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-          dirty: DefaultedField<boolean>;
-          epoch: DefaultedField<number>;
-          scope: DefaultedField<string>;
-          topic: BodyField<string>;
-          totalQueues: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeTopicConfigAndQueueMapping: (
-  value: Fielded<{
-    readonly attributes: DefaultedField<ReadonlyMap<string, string>>;
-    readonly order: DefaultedField<boolean>;
-    readonly perm: DefaultedField<number>;
-    readonly readQueueNums: DefaultedField<number>;
-    readonly topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-    readonly topicName: DefaultedField<string>;
-    readonly topicSysFlag: DefaultedField<number>;
-    readonly writeQueueNums: DefaultedField<number>;
-    readonly mappingDetail: BodyField<
-      Fielded<{
-        readonly bname: BodyField<string>;
-        readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-        readonly dirty: DefaultedField<boolean>;
-        readonly epoch: DefaultedField<number>;
-        readonly scope: DefaultedField<string>;
-        readonly topic: BodyField<string>;
-        readonly totalQueues: DefaultedField<number>;
-        readonly hostedQueues: DefaultedField<
-          ReadonlyMap<
-            number,
-            readonly Fielded<{
-              readonly bname: BodyField<string>;
-              readonly endOffset: DefaultedField<number>;
-              readonly gen: DefaultedField<number>;
-              readonly logicOffset: DefaultedField<number>;
-              readonly queueId: DefaultedField<number>;
-              readonly startOffset: DefaultedField<number>;
-              readonly timeOfEnd: DefaultedField<number>;
-              readonly timeOfStart: DefaultedField<number>;
-            }>[]
-          >
-        >;
-      }>
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeTopicConfigSerializeWrapper: (
-  value: Fielded<{
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly topicConfigTable: DefaultedField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          attributes: DefaultedField<ReadonlyMap<string, string>>;
-          order: DefaultedField<boolean>;
-          perm: DefaultedField<number>;
-          readQueueNums: DefaultedField<number>;
-          topicFilterType: DefaultedField<'MULTI_TAG' | 'SINGLE_TAG'>;
-          topicName: DefaultedField<string>;
-          topicSysFlag: DefaultedField<number>;
-          writeQueueNums: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeTopicList: (
-  value: Fielded<{
-    readonly brokerAddr: BodyField<string>;
-    readonly topicList: DefaultedField<readonly string[]>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeTopicQueueMappingDetail: (
-  value: Fielded<{
-    readonly bname: BodyField<string>;
-    readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-    readonly dirty: DefaultedField<boolean>;
-    readonly epoch: DefaultedField<number>;
-    readonly scope: DefaultedField<string>;
-    readonly topic: BodyField<string>;
-    readonly totalQueues: DefaultedField<number>;
-    readonly hostedQueues: DefaultedField<
-      ReadonlyMap<
-        number,
-        readonly Fielded<{
-          readonly bname: BodyField<string>;
-          readonly endOffset: DefaultedField<number>;
-          readonly gen: DefaultedField<number>;
-          readonly logicOffset: DefaultedField<number>;
-          readonly queueId: DefaultedField<number>;
-          readonly startOffset: DefaultedField<number>;
-          readonly timeOfEnd: DefaultedField<number>;
-          readonly timeOfStart: DefaultedField<number>;
-        }>[]
-      >
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeTopicQueueMappingSerializeWrapper: (
-  value: Fielded<{
-    readonly dataVersion: DefaultedField<
-      Fielded<{
-        readonly counter: DefaultedField<number>;
-        readonly stateVersion: DefaultedField<number>;
-        readonly timestamp: DefaultedField<number>;
-      }>
-    >;
-    readonly topicQueueMappingInfoMap: BodyField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          readonly bname: BodyField<string>;
-          readonly currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-          readonly dirty: DefaultedField<boolean>;
-          readonly epoch: DefaultedField<number>;
-          readonly scope: DefaultedField<string>;
-          readonly topic: BodyField<string>;
-          readonly totalQueues: DefaultedField<number>;
-          readonly hostedQueues: DefaultedField<
-            ReadonlyMap<
-              number,
-              readonly Fielded<{
-                readonly bname: BodyField<string>;
-                readonly endOffset: DefaultedField<number>;
-                readonly gen: DefaultedField<number>;
-                readonly logicOffset: DefaultedField<number>;
-                readonly queueId: DefaultedField<number>;
-                readonly startOffset: DefaultedField<number>;
-                readonly timeOfEnd: DefaultedField<number>;
-                readonly timeOfStart: DefaultedField<number>;
-              }>[]
-            >
-          >;
-        }>
-      >
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeTopicRouteData: (
-  value: Fielded<{
-    readonly brokerDatas: DefaultedField<
-      readonly Fielded<{
-        readonly brokerAddrs: DefaultedField<ReadonlyMap<number, string>>;
-        readonly brokerName: DefaultedField<string>;
-        readonly cluster: DefaultedField<string>;
-        readonly enableActingMaster: DefaultedField<boolean>;
-        readonly zoneName: BodyField<string>;
-      }>[]
-    >;
-    readonly filterServerTable: DefaultedField<ReadonlyMap<string, readonly string[]>>;
-    readonly orderTopicConf: BodyField<string>;
-    readonly queueDatas: DefaultedField<
-      readonly Fielded<{
-        readonly brokerName: DefaultedField<string>;
-        readonly perm: DefaultedField<number>;
-        readonly readQueueNums: DefaultedField<number>;
-        readonly topicSysFlag: DefaultedField<number>;
-        readonly writeQueueNums: DefaultedField<number>;
-      }>[]
-    >;
-    readonly topicQueueMappingByBroker: BodyField<
-      ReadonlyMap<
-        string,
-        Fielded<{
-          bname: BodyField<string>;
-          currIdMap: DefaultedField<ReadonlyMap<number, number>>;
-          dirty: DefaultedField<boolean>;
-          epoch: DefaultedField<number>;
-          scope: DefaultedField<string>;
-          topic: BodyField<string>;
-          totalQueues: DefaultedField<number>;
-        }>
-      >
-    >;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeTopicStatsTable: (
-  value: Fielded<{
-    readonly offsetTable: DefaultedField<
-      QueueEntries<
-        Fielded<{
-          readonly lastUpdateTimestamp: DefaultedField<number>;
-          readonly maxOffset: DefaultedField<number>;
-          readonly minOffset: DefaultedField<number>;
-        }>
-      >
-    >;
-    readonly topicPutTps: DefaultedField<number>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeUnlockBatchRequestBody: (
-  value: Fielded<{
-    clientId: DefaultedField<string>;
-    consumerGroup: DefaultedField<string>;
-    masterEpoch: BodyField<number>;
-    mqSet: DefaultedField<readonly MessageQueue[]>;
-    onlyThisBroker: DefaultedField<boolean>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeUserInfo: (
-  value: Fielded<{
-    readonly password: BodyField<string>;
-    readonly userStatus: BodyField<string>;
-    readonly userType: BodyField<string>;
-    readonly username: BodyField<string>;
-  }>,
-  style?: JsonStyle,
-) => Buffer;
-export declare const encodeUserList: (
-  value: readonly Fielded<{
-    readonly password: BodyField<string>;
-    readonly userStatus: BodyField<string>;
-    readonly userType: BodyField<string>;
-    readonly username: BodyField<string>;
-  }>[],
-  style?: JsonStyle,
-) => Buffer;
-export declare function eventually(holds: () => boolean | Promise<boolean>): Promise<void>;
-export declare function eventually<T>(
-  what: string,
-  ask: () => Promise<T>,
-  isExpected: (answer: T) => boolean,
-  patience?: Patience,
-): Promise<T>;
 export declare const exceptionBrand: unique symbol;
 export declare function expectsReply({ properties }: Pick<ReceivedMessage, 'properties'>): boolean;
 export declare const family: unique symbol;
-export declare const floorOf: ({ cursor, leases }: SavedRow) => number;
-export declare function formatHost(host: HostAddress): string;
-export declare function formatIp(ip: Buffer): string;
-export declare function freeListenPort(): Promise<number>;
-export declare const group: Kind<string>;
-export declare const groupProblem: (group: string) => string | undefined;
-export declare const groupRetryPolicyTypes: readonly ['EXPONENTIAL', 'CUSTOMIZED'];
-export declare const groups: (separator: string) => Kind<string>;
 export declare const grpcSettings: {
-  readonly grpcServerPort: Setting<number>;
-  readonly enableTopicMessageTypeCheck: Setting<boolean>;
-  readonly minInvisibleTimeMillsForRecv: Setting<number>;
-  readonly grpcClientConsumerMaxLongPollingTimeoutMillis: Setting<number>;
-  readonly grpcClientsMax: Setting<number>;
+  readonly grpcServerPort: Setting_2<number>;
+  readonly enableTopicMessageTypeCheck: Setting_2<boolean>;
+  readonly minInvisibleTimeMillsForRecv: Setting_2<number>;
+  readonly grpcClientConsumerMaxLongPollingTimeoutMillis: Setting_2<number>;
+  readonly grpcClientsMax: Setting_2<number>;
 };
-export declare function heartbeatFingerprint(heartbeat: HeartbeatData): number;
-export declare const id: Kind<number>;
-export declare const initialDataVersion: DataVersion;
-export declare function inspectRecord(buffer: Buffer, position: number, options?: InspectOptions): Inspection;
-export declare const int: Kind<number>;
-export declare function int_2(fallback: number, doc: string, traits?: IntTraits): Setting<number>;
-export declare const isBrokerGroup: (group: string) => boolean;
 export declare const isCallRefused: (error: unknown) => error is CallRefused;
-export declare function isCompressed(sysFlag: number): boolean;
-export declare const isDlqTopic: (topic: string) => boolean;
-export declare const isInherited: (perm: number) => boolean;
 export declare const isInvalidInput: (error: unknown) => error is InvalidInput;
-export declare function isLoopback(address: string): boolean;
 export declare const isNoPermission: (error: unknown) => error is CallRefused | SendFailed;
 export declare const isNoReply: (error: unknown) => error is NoReply;
-export declare const isOperationFailed: (error: unknown) => error is OperationFailed;
-export declare function isOutcome(value: unknown): value is Outcome;
-export declare const isPredefinedGroup: (group: string) => boolean;
-export declare const isReadable: (perm: number) => boolean;
-export declare const isRelayTopic: (topic: string) => boolean;
-export declare function isReservedProperty(name: string): boolean;
-export declare const isRetryTopic: (topic: string) => boolean;
 export declare function isRocketMQContext(context: unknown): context is RocketMQContext;
 export declare const isSendFailed: (error: unknown) => error is SendFailed;
-export declare const isSendableTopic: (topic: string) => boolean;
-export declare const isSystemGroup: (group: string) => boolean;
-export declare const isSystemTopic: (topic: string) => boolean;
-export declare const isWriteable: (perm: number) => boolean;
-export declare function javaHashCode(text: string): number;
-export declare function javaHashOn(hash: number, text: string, start: number, end: number): number;
 export declare const jsonCodec: {
   encode: (payload: unknown) => Buffer;
   decode: (body: Buffer, message?: IncomingAbout) => unknown;
@@ -17820,38 +7972,15 @@ export declare const known: (readonly [
     readonly index: number;
   },
 ])[];
-export declare function languageFor(version: number, name: LanguageName): LanguageName;
-export declare const limit: Kind<number>;
-export declare const liteSubscriptionActions: readonly ['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD', 'COMPLETE_REMOVE'];
 export declare const longAsTextCodec: {
   encode: (payload: unknown) => Buffer;
   decode: (body: Buffer, message?: IncomingAbout) => unknown;
 };
-export declare const managementAsks: ({ managementAddress, authenticationEnabled }: ManagementSettings) => boolean;
 export declare function managementCertificate(settings: CertificateSettings, logger: Logger): CertificateLoop | undefined;
-export declare function managementProblem({
-  managementAddress,
-  managementPort,
-  allowAnonymous,
-  authenticationEnabled,
-}: ManagementSettings): string | undefined;
-export declare function managementSettings(port: number): {
-  readonly managementAddress: Setting<string>;
-  readonly managementPort: Setting<number>;
-  readonly managementHttps: Setting<boolean>;
-  readonly managementCertPath: Setting<string>;
-  readonly managementKeyPath: Setting<string>;
-  readonly managementKeyPassword: Setting<string>;
-  readonly logLevel: Setting<'debug' | 'error' | 'info' | 'warn'>;
-  readonly logFormat: Setting<'json' | 'pretty'>;
-};
 export declare const messageKinds: readonly ['normal', 'half', 'commit', 'delayed', 'ordered'];
-export declare const messageModels: readonly ['BROADCASTING', 'CLUSTERING', 'LITE_SELECTIVE'];
 export declare const messageRequestModes: readonly ['PULL', 'POP'];
-export declare function messageTest(criteria: MessageCriteria): (message: ReceivedMessage) => boolean;
 export declare const metadataKinds: readonly ['topics', 'groups', 'offsets', 'users'];
 export declare function mikroOrmAdapter(orm: { readonly em: object; readonly config: object }): Promise<DatabaseAdapter<object>>;
-export declare const missingTopics: unique symbol;
 export declare function mongodbAdapter(
   client: {
     db(name?: string): unknown;
@@ -17871,43 +8000,43 @@ export declare function mysql2Adapter<
   },
 >(pool: { getConnection(): Promise<Connection> }): DatabaseAdapter<Connection>;
 export declare const namesrvSettings: {
-  authenticationEnabled: Setting<boolean>;
-  authorizationEnabled: Setting<boolean>;
-  initAuthenticationUser: Setting<string>;
-  innerClientAuthenticationCredentials: Setting<string>;
-  innerClientAlternateSecretKey: Setting<string>;
-  authConfigPath: Setting<string>;
-  authenticationWhitelist: Setting<string>;
-  authorizationWhitelist: Setting<string>;
-  loginTimeout: Setting<number>;
-  loginRequestsMax: Setting<number>;
-  'tls.server.mode': Setting<'disabled' | 'enforcing' | 'permissive'>;
-  'tls.config.file': Setting<string>;
-  'tls.server.certPath': Setting<string>;
-  'tls.server.keyPath': Setting<string>;
-  'tls.server.keyPassword': Setting<string>;
-  'tls.server.need.client.auth': Setting<'none' | 'optional' | 'require'>;
-  'tls.server.authClient': Setting<boolean>;
-  'tls.server.trustCertPath': Setting<string>;
-  useTLS: Setting<boolean | undefined>;
-  'tls.enable': Setting<boolean | undefined>;
-  'tls.client.certPath': Setting<string>;
-  'tls.client.keyPath': Setting<string>;
-  'tls.client.keyPassword': Setting<string>;
-  'tls.client.authServer': Setting<boolean>;
-  'tls.client.trustCertPath': Setting<string>;
-  'tls.client.serverName': Setting<string>;
-  'tls.ciphers': Setting<string>;
-  'tls.protocols': Setting<string>;
-  controllerDLegerGroup: Setting<string>;
-  controllerDLegerPeers: Setting<string>;
-  controllerDLegerSelfId: Setting<string>;
-  controllerStorePath: Setting<string>;
-  controllerRequestThreadPoolQueueCapacity: Setting<number>;
-  scanInactiveMasterInterval: Setting<number>;
-  listenPort: Setting<number>;
-  bindAddress: Setting<string>;
-  allowAnonymous: Setting<boolean>;
+  authenticationEnabled: Setting_2<boolean>;
+  authorizationEnabled: Setting_2<boolean>;
+  initAuthenticationUser: Setting_2<string>;
+  innerClientAuthenticationCredentials: Setting_2<string>;
+  innerClientAlternateSecretKey: Setting_2<string>;
+  authConfigPath: Setting_2<string>;
+  authenticationWhitelist: Setting_2<string>;
+  authorizationWhitelist: Setting_2<string>;
+  loginTimeout: Setting_2<number>;
+  loginRequestsMax: Setting_2<number>;
+  'tls.server.mode': Setting_2<'disabled' | 'enforcing' | 'permissive'>;
+  'tls.config.file': Setting_2<string>;
+  'tls.server.certPath': Setting_2<string>;
+  'tls.server.keyPath': Setting_2<string>;
+  'tls.server.keyPassword': Setting_2<string>;
+  'tls.server.need.client.auth': Setting_2<'none' | 'optional' | 'require'>;
+  'tls.server.authClient': Setting_2<boolean>;
+  'tls.server.trustCertPath': Setting_2<string>;
+  useTLS: Setting_2<boolean | undefined>;
+  'tls.enable': Setting_2<boolean | undefined>;
+  'tls.client.certPath': Setting_2<string>;
+  'tls.client.keyPath': Setting_2<string>;
+  'tls.client.keyPassword': Setting_2<string>;
+  'tls.client.authServer': Setting_2<boolean>;
+  'tls.client.trustCertPath': Setting_2<string>;
+  'tls.client.serverName': Setting_2<string>;
+  'tls.ciphers': Setting_2<string>;
+  'tls.protocols': Setting_2<string>;
+  controllerDLegerGroup: Setting_2<string>;
+  controllerDLegerPeers: Setting_2<string>;
+  controllerDLegerSelfId: Setting_2<string>;
+  controllerStorePath: Setting_2<string>;
+  controllerRequestThreadPoolQueueCapacity: Setting_2<number>;
+  scanInactiveMasterInterval: Setting_2<number>;
+  listenPort: Setting_2<number>;
+  bindAddress: Setting_2<string>;
+  allowAnonymous: Setting_2<boolean>;
   loginFrameSizeMax: {
     changeable?: boolean;
     unit?: string;
@@ -17920,26 +8049,24 @@ export declare const namesrvSettings: {
     fallback: number;
     doc: string;
   };
-  clusterName: Setting<string>;
-  kvConfigPath: Setting<string>;
-  namesrvPeers: Setting<string>;
-  orderMessageEnable: Setting<boolean>;
-  returnOrderTopicConfigToBroker: Setting<boolean>;
-  supportActingMaster: Setting<boolean>;
-  notifyMinBrokerIdChanged: Setting<boolean>;
-  enableAllTopicList: Setting<boolean>;
-  enableTopicList: Setting<boolean>;
-  deleteTopicWithBrokerRegistration: Setting<boolean>;
-  needWaitForService: Setting<boolean>;
-  waitSecondsForService: Setting<number>;
-  scanNotActiveBrokerInterval: Setting<number>;
-  clientRequestThreadPoolQueueCapacity: Setting<number>;
-  defaultThreadPoolQueueCapacity: Setting<number>;
-  serverChannelMaxIdleTimeSeconds: Setting<number>;
-  enableControllerInNamesrv: Setting<boolean>;
+  clusterName: Setting_2<string>;
+  kvConfigPath: Setting_2<string>;
+  namesrvPeers: Setting_2<string>;
+  orderMessageEnable: Setting_2<boolean>;
+  returnOrderTopicConfigToBroker: Setting_2<boolean>;
+  supportActingMaster: Setting_2<boolean>;
+  notifyMinBrokerIdChanged: Setting_2<boolean>;
+  enableAllTopicList: Setting_2<boolean>;
+  enableTopicList: Setting_2<boolean>;
+  deleteTopicWithBrokerRegistration: Setting_2<boolean>;
+  needWaitForService: Setting_2<boolean>;
+  waitSecondsForService: Setting_2<number>;
+  scanNotActiveBrokerInterval: Setting_2<number>;
+  clientRequestThreadPoolQueueCapacity: Setting_2<number>;
+  defaultThreadPoolQueueCapacity: Setting_2<number>;
+  serverChannelMaxIdleTimeSeconds: Setting_2<number>;
+  enableControllerInNamesrv: Setting_2<boolean>;
 };
-export declare function nearestName(name: string, known: readonly string[], distanceMax?: number): string | undefined;
-export declare function need<H extends object, K extends keyof H & string>(header: H, name: K): Exclude<H[K], undefined>;
 export declare function nestjsClsAdapter<Tx>(
   adapter: DatabaseAdapter<Tx>,
   host: {
@@ -17948,52 +8075,10 @@ export declare function nestjsClsAdapter<Tx>(
     withTransaction<T>(propagation: never, work: () => Promise<T>): Promise<T>;
   },
 ): DatabaseAdapter<Tx>;
-export declare const newGroupProblem: (group: string) => string | undefined;
-export declare function nextDataVersion(version: DataVersion, nowMs: number, stateVersion?: number): DataVersion;
-export declare const offset: Kind<number>;
-export declare function offsetMessageId(host: HostAddress, physicalOffset: number): string;
-export declare const offsetOptionTypes: readonly ['POLICY', 'OFFSET', 'TAIL_N', 'TIMESTAMP'];
-export declare function oneLine(text: string): string;
-export declare function opBody(queueOffsets: readonly number[]): Buffer;
-export declare function opOffsets({ body, properties }: Pick<MessageExt, 'body' | 'properties'>): number[];
-export declare const opSize: (queueOffset: number) => number;
-export declare function openGateway(options: GatewayOptions, logger: Logger): Promise<Gateway | undefined>;
-export declare function openLogger({ logLevel, logFormat }: LogSettings, { stdout }: Pick<ProcessDoor, 'stdout'>): Promise<Logger>;
 export declare function openManagement(module: DynamicModule, options: ManagementOptions): Promise<Management>;
-export declare const optional: <T>(
-  kind: Kind<T>,
-  short?: string,
-) => {
-  kind: Kind<T>;
-  optional: true;
-  short: string | undefined;
-};
-export declare const outcomeTable: Readonly<Record<DeliveryEnd, OutcomeRow>>;
-export declare function parseDelayLevels(text: string): readonly number[];
-export declare function parseHost(text: string): HostAddress | undefined;
-export declare function parseIp(text: string): Buffer | undefined;
-export declare function parseOffsetMessageId(id: string):
-  | {
-      readonly host: HostAddress;
-      readonly physicalOffset: number;
-    }
-  | undefined;
-export declare function parsePermissionQuestions(text: string): PermissionQuestion[];
-export declare function parseProperties(text: string): Map<string, string>;
-export declare function parseSwitch<T>(value: T): T | boolean;
-export declare function parseUniqueId(id: string): UniqueIdParts | undefined;
-export declare function patchPhysicalOffset(record: Buffer, at: number, physicalOffset: number): void;
-export declare function patchQueueOffset(record: Buffer, at: number, queueOffset: number): void;
-export declare function patchStoreTimestamp(record: Buffer, at: number, storeTimestamp: number): void;
 export declare const patternTopic: (pattern: string | number | object) => string;
 export declare const payloadOf: <T>() => PayloadType<T>;
 export declare function pgAdapter<Client extends PgClient>(pool: PgPool<Client>): DatabaseAdapter<Client>;
-export declare function pgTransactions<Client extends PgClient>(pool: PgPool<Client>): SqlTransactions<Client>;
-export declare const popRetryTopic: (group: string, topic: string, version: 1 | 2) => string;
-export declare const popRetryTopics: (group: string, topic: string) => string[];
-export declare const predefinedGroups: ReadonlySet<string>;
-export declare const printPermissionQuestions: (questions: readonly PermissionQuestion[]) => string;
-export declare function printProperties(properties: ReadonlyMap<string, string>): string;
 export declare function prisma8Adapter<Tx>(
   db: {
     transaction(work: (transaction: Tx) => Promise<unknown>): Promise<unknown>;
@@ -18023,117 +8108,51 @@ export declare function prismaAdapter<
     readonly poolSize?: number;
   },
 ): DatabaseAdapter<Tx>;
-export declare function programLogger(stream: LogStream, open: (output: { write(line: string): void }) => Logger): Logger;
-export declare const progressGroupOf: (group: string) => string;
-export declare const propertyItem: (name: string, value: string) => string;
-export declare function propertyOf(text: string, name: string): string | undefined;
-export declare function propertyProblem(name: string, value: string): string | undefined;
-export declare const propertySet: (...properties: KnownProperty[]) => number;
-export declare function queuesOf(topic: string, brokerName: string, count: number): MessageQueue[];
 export declare const rawCodec: {
   encode: (payload: unknown) => Buffer;
   decode: (body: Buffer) => Buffer;
 };
-export declare function readBatchBody<P>(body: Buffer, itemsMax: number, readProperties: ReadBytes<P>): BatchItemOf<P>[];
-export declare function readCommandLine(
-  table: SettingTable,
-  { argv, stdout, stderr }: ProcessDoor,
-  manifest: URL,
-  title?: {
-    readonly name: string;
-    readonly description: string;
-  },
-): CommandLine;
-export declare function readExtValue<T>(ext: ReadonlyMap<string, string>, name: string, read: ReadBytes<T>): T;
-export declare function readJson(source: string | Buffer, limits?: Partial<JsonLimits>): JsonValue;
-export declare function readPlainAclFiles(home: string, logger: Logger): readonly MigratedUser[];
-export declare function readRecords(buffer: Buffer): InspectedRecord[];
-export declare function readUtf8<T>(text: string, read: ReadBytes<T>): T;
-export declare const reasonText: (reason: string) => string;
-export declare function recordProblem(
-  content: RecordOf<Properties>,
-  limits: {
-    bodySizeMax: number;
-    appendPropertyCrc?: boolean;
-  },
-): string | undefined;
-export declare const recordQueueOffset: (record: Buffer, at: number) => number;
-export declare function recordReconsumeTimes(record: Buffer, at: number): number;
-export declare function recordSize(content: RecordOf<Properties>, appendPropertyCrc?: boolean): number;
-export declare function recordSizeBound(content: RecordOf<Properties>, appendPropertyCrc?: boolean): number;
-export declare function recordStoreTimestamp(head: Buffer, at?: number): number;
-export declare const registryToken: (connection?: string) => symbol;
 export declare function rehearse<Result>(options: ModuleRehearsalOptions<Result>): Promise<RehearsalReport<Awaited<Result>>>;
 export declare function rehearse<App extends RehearsedApplication, Result>(
   options: RehearsalOptions<App, Result>,
 ): Promise<RehearsalReport<Awaited<Result>>>;
 export declare function rehearse<App extends RehearsedApplication>(options: RehearsalOptions<App>): Promise<RehearsalReport>;
-export declare function removeProperty(text: string, name: string): string;
-export declare const replyTopic: (cluster: string) => string;
 export declare function requestProperties({ correlationId, clientId }: ReplyAddress, timeoutMs: number): Properties_3;
-export declare const required: <T>(
-  kind: Kind<T>,
-  short?: string,
-) => {
-  kind: Kind<T>;
-  optional: false;
-  short: string | undefined;
-};
 export declare function restoreBackup(options: RestoreBackupOptions): Promise<BackupSummary>;
-export declare function retryFlagOf(storedTopic: string): RetryFlag;
-export declare const retryTopic: (group: string) => string;
-export declare function reviewConfig(table: SettingTable, config: object): SettingsReview;
-export declare function runDev(options: DevOptions, { stdout, stderr, signals }: Terminal): Promise<void>;
-export declare function runMain(run: (door: ProcessDoor) => Promise<number>): Promise<number>;
-export declare function runProgram<T extends SettingTable>(program: Program<T>, door: ProcessDoor): Promise<number>;
-export declare function sameDataVersion(one: DataVersion, other: DataVersion): boolean;
 export declare function sequelizeAdapter<Tx>(sequelize: { getDialect(): string; transaction(): Promise<Tx> }): DatabaseAdapter<Tx>;
 export declare function serveManagement(monitored: MonitoredServer, options: ManagementOptions): Promise<Management>;
 export declare const serverToken: (connection?: string) => symbol;
-export declare function settingsOfFile<T extends SettingTable>(
-  source: Pick<Program<T>, 'table' | 'readFile'>,
-  file: string,
-  logger: Logger,
-  variables?: {
-    readonly env: ProcessDoor['env'];
-    readonly prefix: string;
-  },
-): SettingsOf<T>;
-export declare const shardingKeyOf: (properties: Pick<ReadonlyMap<string, string>, 'get'>) => string | undefined;
-export declare function shareAveragely({ clientId, queues, clientIds }: Sharing): readonly MessageQueue[];
-export declare function shareByCircle({ clientId, queues, clientIds }: Sharing): readonly MessageQueue[];
-export declare function signatureOf(ext: ReadonlyMap<string, string>, body: readonly Buffer[], secretKey: string): string;
 export declare const singleBrokerSettings: {
-  authenticationEnabled: Setting<boolean>;
-  authorizationEnabled: Setting<boolean>;
-  initAuthenticationUser: Setting<string>;
-  innerClientAuthenticationCredentials: Setting<string>;
-  innerClientAlternateSecretKey: Setting<string>;
-  authConfigPath: Setting<string>;
-  authenticationWhitelist: Setting<string>;
-  authorizationWhitelist: Setting<string>;
-  loginTimeout: Setting<number>;
-  loginFrameSizeMax: Setting<number>;
-  loginRequestsMax: Setting<number>;
-  'tls.server.mode': Setting<'disabled' | 'enforcing' | 'permissive'>;
-  'tls.config.file': Setting<string>;
-  'tls.server.certPath': Setting<string>;
-  'tls.server.keyPath': Setting<string>;
-  'tls.server.keyPassword': Setting<string>;
-  'tls.server.need.client.auth': Setting<'none' | 'optional' | 'require'>;
-  'tls.server.authClient': Setting<boolean>;
-  'tls.server.trustCertPath': Setting<string>;
-  useTLS: Setting<boolean | undefined>;
-  'tls.enable': Setting<boolean | undefined>;
-  'tls.client.certPath': Setting<string>;
-  'tls.client.keyPath': Setting<string>;
-  'tls.client.keyPassword': Setting<string>;
-  'tls.client.authServer': Setting<boolean>;
-  'tls.client.trustCertPath': Setting<string>;
-  'tls.client.serverName': Setting<string>;
-  'tls.ciphers': Setting<string>;
-  'tls.protocols': Setting<string>;
-  storePathRootDir: Setting<string>;
+  authenticationEnabled: Setting_2<boolean>;
+  authorizationEnabled: Setting_2<boolean>;
+  initAuthenticationUser: Setting_2<string>;
+  innerClientAuthenticationCredentials: Setting_2<string>;
+  innerClientAlternateSecretKey: Setting_2<string>;
+  authConfigPath: Setting_2<string>;
+  authenticationWhitelist: Setting_2<string>;
+  authorizationWhitelist: Setting_2<string>;
+  loginTimeout: Setting_2<number>;
+  loginFrameSizeMax: Setting_2<number>;
+  loginRequestsMax: Setting_2<number>;
+  'tls.server.mode': Setting_2<'disabled' | 'enforcing' | 'permissive'>;
+  'tls.config.file': Setting_2<string>;
+  'tls.server.certPath': Setting_2<string>;
+  'tls.server.keyPath': Setting_2<string>;
+  'tls.server.keyPassword': Setting_2<string>;
+  'tls.server.need.client.auth': Setting_2<'none' | 'optional' | 'require'>;
+  'tls.server.authClient': Setting_2<boolean>;
+  'tls.server.trustCertPath': Setting_2<string>;
+  useTLS: Setting_2<boolean | undefined>;
+  'tls.enable': Setting_2<boolean | undefined>;
+  'tls.client.certPath': Setting_2<string>;
+  'tls.client.keyPath': Setting_2<string>;
+  'tls.client.keyPassword': Setting_2<string>;
+  'tls.client.authServer': Setting_2<boolean>;
+  'tls.client.trustCertPath': Setting_2<string>;
+  'tls.client.serverName': Setting_2<string>;
+  'tls.ciphers': Setting_2<string>;
+  'tls.protocols': Setting_2<string>;
+  storePathRootDir: Setting_2<string>;
   storePathCommitLog: {
     readonly changeable?: boolean;
     readonly unit?: string;
@@ -18146,181 +8165,181 @@ export declare const singleBrokerSettings: {
     readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
     readonly parse: (path: string) => string | undefined;
   };
-  mappedFileSizeCommitLog: Setting<number>;
-  mappedFileSizeConsumeQueue: Setting<number>;
-  messageIndexEnable: Setting<boolean>;
-  maxHashSlotNum: Setting<number>;
-  maxIndexNum: Setting<number>;
-  maxMsgsNumBatch: Setting<number>;
-  defaultQueryMaxNum: Setting<number>;
-  flushDiskType: Setting<'ASYNC_FLUSH' | 'SYNC_FLUSH'>;
-  flushCommitLogLeastPages: Setting<number>;
-  flushCommitLogThoroughInterval: Setting<number>;
-  syncFlushTimeout: Setting<number>;
-  flushConsumeQueueLeastPages: Setting<number>;
-  flushConsumeQueueThoroughInterval: Setting<number>;
-  osPageCacheBusyTimeOutMills: Setting<number>;
-  maxMessageSize: Setting<number>;
-  maxTransferBytesOnMessageInMemory: Setting<number>;
-  maxTransferCountOnMessageInMemory: Setting<number>;
-  maxTransferBytesOnMessageInDisk: Setting<number>;
-  maxTransferCountOnMessageInDisk: Setting<number>;
-  accessMessageInMemoryMaxRatio: Setting<number>;
-  maxFilterMessageSize: Setting<number>;
-  fileReservedTime: Setting<number>;
-  deleteWhen: Setting<string>;
-  cleanResourceInterval: Setting<number>;
-  deleteFileBatchMax: Setting<number>;
-  deleteCommitLogFilesInterval: Setting<number>;
-  deleteConsumeQueueFilesInterval: Setting<number>;
-  redeleteHangedFileInterval: Setting<number>;
-  diskMaxUsedSpaceRatio: Setting<number>;
-  diskSpaceCleanForciblyRatio: Setting<number>;
-  diskSpaceWarningLevelRatio: Setting<number>;
-  diskSpaceAmpleSize: Setting<number>;
-  cleanFileForciblyEnable: Setting<boolean>;
-  skipDamagedMessages: Setting<boolean>;
-  storeSuspectHoldTime: Setting<number>;
-  scrubBytesPerSecond: Setting<number>;
-  scrubInterval: Setting<number>;
-  checkCRCOnRecover: Setting<boolean>;
-  enabledAppendPropCRC: Setting<boolean>;
-  messageDelayLevel: Setting<string>;
-  readUnCommitted: Setting<boolean>;
-  haAllowedAddresses: Setting<string>;
-  haTlsEnable: Setting<boolean>;
-  haMasterAddress: Setting<string>;
-  haSendHeartbeatInterval: Setting<number>;
-  haHousekeepingInterval: Setting<number>;
-  haTransferBatchSize: Setting<number>;
-  haFlowControlEnable: Setting<boolean>;
-  maxHaTransferByteInSecond: Setting<number>;
-  haMaxGapNotInSync: Setting<number>;
-  inSyncReplicas: Setting<number>;
-  slaveTimeout: Setting<number>;
-  slaveReadEnable: Setting<boolean>;
-  enableControllerMode: Setting<boolean>;
-  controllerAddr: Setting<string>;
-  allAckInSyncStateSet: Setting<boolean>;
-  minInSyncReplicas: Setting<number>;
-  haMaxTimeSlaveNotCatchup: Setting<number>;
-  syncFromLastFile: Setting<boolean>;
-  asyncLearner: Setting<boolean>;
-  brokerElectionPriority: Setting<number>;
-  brokerHeartbeatInterval: Setting<number>;
-  controllerHeartBeatTimeoutMills: Setting<number>;
-  checkSyncStateSetPeriod: Setting<number>;
-  syncBrokerMetadataPeriod: Setting<number>;
-  syncControllerMetadataPeriod: Setting<number>;
-  brokerClusterName: Setting<string>;
-  brokerName: Setting<string>;
-  brokerId: Setting<number>;
-  namesrvAddr: Setting<string>;
-  namesrvEndpoint: Setting<string>;
-  bindAddress: Setting<string>;
-  allowAnonymous: Setting<boolean>;
-  listenPort: Setting<number>;
-  brokerIP1: Setting<string>;
-  brokerIP2: Setting<string>;
-  haListenPort: Setting<number>;
-  regionId: Setting<string>;
-  traceOn: Setting<boolean>;
-  brokerPermission: Setting<number>;
-  autoCreateTopicEnable: Setting<boolean>;
-  defaultTopicQueueNums: Setting<number>;
-  autoCreateSubscriptionGroup: Setting<boolean>;
-  enableCreateSysGroup: Setting<boolean>;
-  clusterTopicEnable: Setting<boolean>;
-  brokerTopicEnable: Setting<boolean>;
-  traceTopicEnable: Setting<boolean>;
-  msgTraceTopicName: Setting<string>;
-  validateSystemTopicWhenUpdateTopic: Setting<boolean>;
-  enableMixedMessageType: Setting<boolean>;
-  enableSplitMetadata: Setting<boolean>;
-  splitMetadataSize: Setting<number>;
-  longPollingEnable: Setting<boolean>;
-  shortPollingTimeMills: Setting<number>;
-  pullHeldMax: Setting<number>;
-  pullBatchMaxMessageCount: Setting<number>;
-  storeReplyMessageEnable: Setting<boolean>;
-  litePullMessageEnable: Setting<boolean>;
-  rejectPullConsumerEnable: Setting<boolean>;
-  notifyConsumerIdsChangedEnable: Setting<boolean>;
-  defaultMessageRequestMode: Setting<'POP' | 'PULL'>;
-  useServerSideResetOffset: Setting<boolean>;
-  enablePropertyFilter: Setting<boolean>;
-  filterSupportRetry: Setting<boolean>;
-  filterDataCleanTimeSpan: Setting<number>;
-  maxErrorRateOfBloomFilter: Setting<number>;
-  expectConsumerNumUseFilter: Setting<number>;
-  channelExpiredTimeout: Setting<number>;
-  subscriptionExpiredTimeout: Setting<number>;
-  flushConsumerOffsetInterval: Setting<number>;
-  rebalanceLockMaxLiveTime: Setting<number>;
-  unlockQueuesOnDisconnect: Setting<boolean>;
-  rejectTransactionMessage: Setting<boolean>;
-  startAcceptSendRequestTimeStamp: Setting<number>;
-  updateBrokerConfigEnable: Setting<boolean>;
-  popInflightMessageThreshold: Setting<number>;
-  popInflightMessageTotalMax: Setting<number>;
-  popPollingSize: Setting<number>;
-  maxPopPollingSize: Setting<number>;
-  popFromRetryProbability: Setting<number>;
-  popFromRetryProbabilityForPriority: Setting<number>;
-  priorityOrderAsc: Setting<boolean>;
-  initPopOffsetByCheckMsgInMem: Setting<boolean>;
-  enableRetryTopicV2: Setting<boolean>;
-  flushDelayOffsetInterval: Setting<number>;
-  timerWheelEnable: Setting<boolean>;
-  timerPrecisionMs: Setting<number>;
-  timerMaxDelaySec: Setting<number>;
-  timerRollWindowSlot: Setting<number>;
-  timerCongestNumEachSlot: Setting<number>;
-  timerFlushIntervalMs: Setting<number>;
-  mappedFileSizeTimerLog: Setting<number>;
-  appendTopicForTimerDeleteKey: Setting<boolean>;
-  recallMessageEnable: Setting<boolean>;
-  allowRecallWhenBrokerNotWriteable: Setting<boolean>;
-  registerNameServerPeriod: Setting<number>;
-  registerBrokerTimeoutMills: Setting<number>;
-  compressedRegister: Setting<boolean>;
-  transactionTimeOut: Setting<number>;
-  transactionCheckMax: Setting<number>;
-  transactionCheckInterval: Setting<number>;
-  transactionOpMsgMaxSize: Setting<number>;
-  transactionOpBatchInterval: Setting<number>;
-  transactionMetricFlushInterval: Setting<number>;
-  sendThreadPoolQueueCapacity: Setting<number>;
-  pullThreadPoolQueueCapacity: Setting<number>;
-  litePullThreadPoolQueueCapacity: Setting<number>;
-  ackThreadPoolQueueCapacity: Setting<number>;
-  replyThreadPoolQueueCapacity: Setting<number>;
-  queryThreadPoolQueueCapacity: Setting<number>;
-  clientManagerThreadPoolQueueCapacity: Setting<number>;
-  consumerManagerThreadPoolQueueCapacity: Setting<number>;
-  heartbeatThreadPoolQueueCapacity: Setting<number>;
-  endTransactionPoolQueueCapacity: Setting<number>;
-  adminBrokerThreadPoolQueueCapacity: Setting<number>;
-  brokerFastFailureEnable: Setting<boolean>;
-  waitTimeMillsInSendQueue: Setting<number>;
-  waitTimeMillsInPullQueue: Setting<number>;
-  waitTimeMillsInLitePullQueue: Setting<number>;
-  waitTimeMillsInHeartbeatQueue: Setting<number>;
-  waitTimeMillsInTransactionQueue: Setting<number>;
-  waitTimeMillsInAckQueue: Setting<number>;
-  waitTimeMillsInAdminBrokerQueue: Setting<number>;
-  pullMessageThreadPoolNums: Setting<number>;
-  litePullMessageThreadPoolNums: Setting<number>;
-  queryMessageThreadPoolNums: Setting<number>;
-  serverChannelMaxIdleTimeSeconds: Setting<number>;
-  serverConnectionsMax: Setting<number>;
-  connectionRequestsMax: Setting<number>;
-  connectionInputSizeMax: Setting<number>;
-  serverInputSizeMax: Setting<number>;
-  connectionOutputSizeMax: Setting<number>;
-  serverOutputSizeMax: Setting<number>;
-  flushIntervalCommitLog: Setting<number>;
-  flushIntervalConsumeQueue: Setting<number>;
+  mappedFileSizeCommitLog: Setting_2<number>;
+  mappedFileSizeConsumeQueue: Setting_2<number>;
+  messageIndexEnable: Setting_2<boolean>;
+  maxHashSlotNum: Setting_2<number>;
+  maxIndexNum: Setting_2<number>;
+  maxMsgsNumBatch: Setting_2<number>;
+  defaultQueryMaxNum: Setting_2<number>;
+  flushDiskType: Setting_2<'ASYNC_FLUSH' | 'SYNC_FLUSH'>;
+  flushCommitLogLeastPages: Setting_2<number>;
+  flushCommitLogThoroughInterval: Setting_2<number>;
+  syncFlushTimeout: Setting_2<number>;
+  flushConsumeQueueLeastPages: Setting_2<number>;
+  flushConsumeQueueThoroughInterval: Setting_2<number>;
+  osPageCacheBusyTimeOutMills: Setting_2<number>;
+  maxMessageSize: Setting_2<number>;
+  maxTransferBytesOnMessageInMemory: Setting_2<number>;
+  maxTransferCountOnMessageInMemory: Setting_2<number>;
+  maxTransferBytesOnMessageInDisk: Setting_2<number>;
+  maxTransferCountOnMessageInDisk: Setting_2<number>;
+  accessMessageInMemoryMaxRatio: Setting_2<number>;
+  maxFilterMessageSize: Setting_2<number>;
+  fileReservedTime: Setting_2<number>;
+  deleteWhen: Setting_2<string>;
+  cleanResourceInterval: Setting_2<number>;
+  deleteFileBatchMax: Setting_2<number>;
+  deleteCommitLogFilesInterval: Setting_2<number>;
+  deleteConsumeQueueFilesInterval: Setting_2<number>;
+  redeleteHangedFileInterval: Setting_2<number>;
+  diskMaxUsedSpaceRatio: Setting_2<number>;
+  diskSpaceCleanForciblyRatio: Setting_2<number>;
+  diskSpaceWarningLevelRatio: Setting_2<number>;
+  diskSpaceAmpleSize: Setting_2<number>;
+  cleanFileForciblyEnable: Setting_2<boolean>;
+  skipDamagedMessages: Setting_2<boolean>;
+  storeSuspectHoldTime: Setting_2<number>;
+  scrubBytesPerSecond: Setting_2<number>;
+  scrubInterval: Setting_2<number>;
+  checkCRCOnRecover: Setting_2<boolean>;
+  enabledAppendPropCRC: Setting_2<boolean>;
+  messageDelayLevel: Setting_2<string>;
+  readUnCommitted: Setting_2<boolean>;
+  haAllowedAddresses: Setting_2<string>;
+  haTlsEnable: Setting_2<boolean>;
+  haMasterAddress: Setting_2<string>;
+  haSendHeartbeatInterval: Setting_2<number>;
+  haHousekeepingInterval: Setting_2<number>;
+  haTransferBatchSize: Setting_2<number>;
+  haFlowControlEnable: Setting_2<boolean>;
+  maxHaTransferByteInSecond: Setting_2<number>;
+  haMaxGapNotInSync: Setting_2<number>;
+  inSyncReplicas: Setting_2<number>;
+  slaveTimeout: Setting_2<number>;
+  slaveReadEnable: Setting_2<boolean>;
+  enableControllerMode: Setting_2<boolean>;
+  controllerAddr: Setting_2<string>;
+  allAckInSyncStateSet: Setting_2<boolean>;
+  minInSyncReplicas: Setting_2<number>;
+  haMaxTimeSlaveNotCatchup: Setting_2<number>;
+  syncFromLastFile: Setting_2<boolean>;
+  asyncLearner: Setting_2<boolean>;
+  brokerElectionPriority: Setting_2<number>;
+  brokerHeartbeatInterval: Setting_2<number>;
+  controllerHeartBeatTimeoutMills: Setting_2<number>;
+  checkSyncStateSetPeriod: Setting_2<number>;
+  syncBrokerMetadataPeriod: Setting_2<number>;
+  syncControllerMetadataPeriod: Setting_2<number>;
+  brokerClusterName: Setting_2<string>;
+  brokerName: Setting_2<string>;
+  brokerId: Setting_2<number>;
+  namesrvAddr: Setting_2<string>;
+  namesrvEndpoint: Setting_2<string>;
+  bindAddress: Setting_2<string>;
+  allowAnonymous: Setting_2<boolean>;
+  listenPort: Setting_2<number>;
+  brokerIP1: Setting_2<string>;
+  brokerIP2: Setting_2<string>;
+  haListenPort: Setting_2<number>;
+  regionId: Setting_2<string>;
+  traceOn: Setting_2<boolean>;
+  brokerPermission: Setting_2<number>;
+  autoCreateTopicEnable: Setting_2<boolean>;
+  defaultTopicQueueNums: Setting_2<number>;
+  autoCreateSubscriptionGroup: Setting_2<boolean>;
+  enableCreateSysGroup: Setting_2<boolean>;
+  clusterTopicEnable: Setting_2<boolean>;
+  brokerTopicEnable: Setting_2<boolean>;
+  traceTopicEnable: Setting_2<boolean>;
+  msgTraceTopicName: Setting_2<string>;
+  validateSystemTopicWhenUpdateTopic: Setting_2<boolean>;
+  enableMixedMessageType: Setting_2<boolean>;
+  enableSplitMetadata: Setting_2<boolean>;
+  splitMetadataSize: Setting_2<number>;
+  longPollingEnable: Setting_2<boolean>;
+  shortPollingTimeMills: Setting_2<number>;
+  pullHeldMax: Setting_2<number>;
+  pullBatchMaxMessageCount: Setting_2<number>;
+  storeReplyMessageEnable: Setting_2<boolean>;
+  litePullMessageEnable: Setting_2<boolean>;
+  rejectPullConsumerEnable: Setting_2<boolean>;
+  notifyConsumerIdsChangedEnable: Setting_2<boolean>;
+  defaultMessageRequestMode: Setting_2<'POP' | 'PULL'>;
+  useServerSideResetOffset: Setting_2<boolean>;
+  enablePropertyFilter: Setting_2<boolean>;
+  filterSupportRetry: Setting_2<boolean>;
+  filterDataCleanTimeSpan: Setting_2<number>;
+  maxErrorRateOfBloomFilter: Setting_2<number>;
+  expectConsumerNumUseFilter: Setting_2<number>;
+  channelExpiredTimeout: Setting_2<number>;
+  subscriptionExpiredTimeout: Setting_2<number>;
+  flushConsumerOffsetInterval: Setting_2<number>;
+  rebalanceLockMaxLiveTime: Setting_2<number>;
+  unlockQueuesOnDisconnect: Setting_2<boolean>;
+  rejectTransactionMessage: Setting_2<boolean>;
+  startAcceptSendRequestTimeStamp: Setting_2<number>;
+  updateBrokerConfigEnable: Setting_2<boolean>;
+  popInflightMessageThreshold: Setting_2<number>;
+  popInflightMessageTotalMax: Setting_2<number>;
+  popPollingSize: Setting_2<number>;
+  maxPopPollingSize: Setting_2<number>;
+  popFromRetryProbability: Setting_2<number>;
+  popFromRetryProbabilityForPriority: Setting_2<number>;
+  priorityOrderAsc: Setting_2<boolean>;
+  initPopOffsetByCheckMsgInMem: Setting_2<boolean>;
+  enableRetryTopicV2: Setting_2<boolean>;
+  flushDelayOffsetInterval: Setting_2<number>;
+  timerWheelEnable: Setting_2<boolean>;
+  timerPrecisionMs: Setting_2<number>;
+  timerMaxDelaySec: Setting_2<number>;
+  timerRollWindowSlot: Setting_2<number>;
+  timerCongestNumEachSlot: Setting_2<number>;
+  timerFlushIntervalMs: Setting_2<number>;
+  mappedFileSizeTimerLog: Setting_2<number>;
+  appendTopicForTimerDeleteKey: Setting_2<boolean>;
+  recallMessageEnable: Setting_2<boolean>;
+  allowRecallWhenBrokerNotWriteable: Setting_2<boolean>;
+  registerNameServerPeriod: Setting_2<number>;
+  registerBrokerTimeoutMills: Setting_2<number>;
+  compressedRegister: Setting_2<boolean>;
+  transactionTimeOut: Setting_2<number>;
+  transactionCheckMax: Setting_2<number>;
+  transactionCheckInterval: Setting_2<number>;
+  transactionOpMsgMaxSize: Setting_2<number>;
+  transactionOpBatchInterval: Setting_2<number>;
+  transactionMetricFlushInterval: Setting_2<number>;
+  sendThreadPoolQueueCapacity: Setting_2<number>;
+  pullThreadPoolQueueCapacity: Setting_2<number>;
+  litePullThreadPoolQueueCapacity: Setting_2<number>;
+  ackThreadPoolQueueCapacity: Setting_2<number>;
+  replyThreadPoolQueueCapacity: Setting_2<number>;
+  queryThreadPoolQueueCapacity: Setting_2<number>;
+  clientManagerThreadPoolQueueCapacity: Setting_2<number>;
+  consumerManagerThreadPoolQueueCapacity: Setting_2<number>;
+  heartbeatThreadPoolQueueCapacity: Setting_2<number>;
+  endTransactionPoolQueueCapacity: Setting_2<number>;
+  adminBrokerThreadPoolQueueCapacity: Setting_2<number>;
+  brokerFastFailureEnable: Setting_2<boolean>;
+  waitTimeMillsInSendQueue: Setting_2<number>;
+  waitTimeMillsInPullQueue: Setting_2<number>;
+  waitTimeMillsInLitePullQueue: Setting_2<number>;
+  waitTimeMillsInHeartbeatQueue: Setting_2<number>;
+  waitTimeMillsInTransactionQueue: Setting_2<number>;
+  waitTimeMillsInAckQueue: Setting_2<number>;
+  waitTimeMillsInAdminBrokerQueue: Setting_2<number>;
+  pullMessageThreadPoolNums: Setting_2<number>;
+  litePullMessageThreadPoolNums: Setting_2<number>;
+  queryMessageThreadPoolNums: Setting_2<number>;
+  serverChannelMaxIdleTimeSeconds: Setting_2<number>;
+  serverConnectionsMax: Setting_2<number>;
+  connectionRequestsMax: Setting_2<number>;
+  connectionInputSizeMax: Setting_2<number>;
+  serverInputSizeMax: Setting_2<number>;
+  connectionOutputSizeMax: Setting_2<number>;
+  serverOutputSizeMax: Setting_2<number>;
+  flushIntervalCommitLog: Setting_2<number>;
+  flushIntervalConsumeQueue: Setting_2<number>;
   brokerRole: {
     changeable?: boolean;
     unit?: string;
@@ -18334,15 +8353,13 @@ export declare const singleBrokerSettings: {
     accepts: string;
   };
 };
-export declare function sleep(clock: Clock, delayMs: number, signal?: AbortSignal, kind?: 'timeout'): Promise<void>;
 export declare const springCodec: {
   encode: (payload: unknown) => Buffer;
   decode: (body: Buffer, message?: IncomingAbout) => unknown;
 };
 export declare function startConsole({ host, port, allowAnonymous, requiresLogin, ...options }: StartOptions): Promise<RunningConsole>;
-export declare function storeHostOf(offsetId: string): string | undefined;
 export declare const storeSettings: {
-  readonly storePathRootDir: Setting<string>;
+  readonly storePathRootDir: Setting_2<string>;
   readonly storePathCommitLog: {
     readonly changeable?: boolean;
     readonly unit?: string;
@@ -18355,95 +8372,72 @@ export declare const storeSettings: {
     readonly accepts: 'one folder without a comma, because the log cannot be spread over several,';
     readonly parse: (path: string) => string | undefined;
   };
-  readonly mappedFileSizeCommitLog: Setting<number>;
-  readonly mappedFileSizeConsumeQueue: Setting<number>;
-  readonly messageIndexEnable: Setting<boolean>;
-  readonly maxHashSlotNum: Setting<number>;
-  readonly maxIndexNum: Setting<number>;
-  readonly maxMsgsNumBatch: Setting<number>;
-  readonly defaultQueryMaxNum: Setting<number>;
-  readonly flushDiskType: Setting<'ASYNC_FLUSH' | 'SYNC_FLUSH'>;
-  readonly flushIntervalCommitLog: Setting<number>;
-  readonly flushCommitLogLeastPages: Setting<number>;
-  readonly flushCommitLogThoroughInterval: Setting<number>;
-  readonly syncFlushTimeout: Setting<number>;
-  readonly flushIntervalConsumeQueue: Setting<number>;
-  readonly flushConsumeQueueLeastPages: Setting<number>;
-  readonly flushConsumeQueueThoroughInterval: Setting<number>;
-  readonly osPageCacheBusyTimeOutMills: Setting<number>;
-  readonly maxMessageSize: Setting<number>;
-  readonly maxTransferBytesOnMessageInMemory: Setting<number>;
-  readonly maxTransferCountOnMessageInMemory: Setting<number>;
-  readonly maxTransferBytesOnMessageInDisk: Setting<number>;
-  readonly maxTransferCountOnMessageInDisk: Setting<number>;
-  readonly accessMessageInMemoryMaxRatio: Setting<number>;
-  readonly maxFilterMessageSize: Setting<number>;
-  readonly fileReservedTime: Setting<number>;
-  readonly deleteWhen: Setting<string>;
-  readonly cleanResourceInterval: Setting<number>;
-  readonly deleteFileBatchMax: Setting<number>;
-  readonly deleteCommitLogFilesInterval: Setting<number>;
-  readonly deleteConsumeQueueFilesInterval: Setting<number>;
-  readonly redeleteHangedFileInterval: Setting<number>;
-  readonly diskMaxUsedSpaceRatio: Setting<number>;
-  readonly diskSpaceCleanForciblyRatio: Setting<number>;
-  readonly diskSpaceWarningLevelRatio: Setting<number>;
-  readonly diskSpaceAmpleSize: Setting<number>;
-  readonly cleanFileForciblyEnable: Setting<boolean>;
-  readonly skipDamagedMessages: Setting<boolean>;
-  readonly storeSuspectHoldTime: Setting<number>;
-  readonly scrubBytesPerSecond: Setting<number>;
-  readonly scrubInterval: Setting<number>;
-  readonly checkCRCOnRecover: Setting<boolean>;
-  readonly enabledAppendPropCRC: Setting<boolean>;
-  readonly messageDelayLevel: Setting<string>;
-  readonly readUnCommitted: Setting<boolean>;
+  readonly mappedFileSizeCommitLog: Setting_2<number>;
+  readonly mappedFileSizeConsumeQueue: Setting_2<number>;
+  readonly messageIndexEnable: Setting_2<boolean>;
+  readonly maxHashSlotNum: Setting_2<number>;
+  readonly maxIndexNum: Setting_2<number>;
+  readonly maxMsgsNumBatch: Setting_2<number>;
+  readonly defaultQueryMaxNum: Setting_2<number>;
+  readonly flushDiskType: Setting_2<'ASYNC_FLUSH' | 'SYNC_FLUSH'>;
+  readonly flushIntervalCommitLog: Setting_2<number>;
+  readonly flushCommitLogLeastPages: Setting_2<number>;
+  readonly flushCommitLogThoroughInterval: Setting_2<number>;
+  readonly syncFlushTimeout: Setting_2<number>;
+  readonly flushIntervalConsumeQueue: Setting_2<number>;
+  readonly flushConsumeQueueLeastPages: Setting_2<number>;
+  readonly flushConsumeQueueThoroughInterval: Setting_2<number>;
+  readonly osPageCacheBusyTimeOutMills: Setting_2<number>;
+  readonly maxMessageSize: Setting_2<number>;
+  readonly maxTransferBytesOnMessageInMemory: Setting_2<number>;
+  readonly maxTransferCountOnMessageInMemory: Setting_2<number>;
+  readonly maxTransferBytesOnMessageInDisk: Setting_2<number>;
+  readonly maxTransferCountOnMessageInDisk: Setting_2<number>;
+  readonly accessMessageInMemoryMaxRatio: Setting_2<number>;
+  readonly maxFilterMessageSize: Setting_2<number>;
+  readonly fileReservedTime: Setting_2<number>;
+  readonly deleteWhen: Setting_2<string>;
+  readonly cleanResourceInterval: Setting_2<number>;
+  readonly deleteFileBatchMax: Setting_2<number>;
+  readonly deleteCommitLogFilesInterval: Setting_2<number>;
+  readonly deleteConsumeQueueFilesInterval: Setting_2<number>;
+  readonly redeleteHangedFileInterval: Setting_2<number>;
+  readonly diskMaxUsedSpaceRatio: Setting_2<number>;
+  readonly diskSpaceCleanForciblyRatio: Setting_2<number>;
+  readonly diskSpaceWarningLevelRatio: Setting_2<number>;
+  readonly diskSpaceAmpleSize: Setting_2<number>;
+  readonly cleanFileForciblyEnable: Setting_2<boolean>;
+  readonly skipDamagedMessages: Setting_2<boolean>;
+  readonly storeSuspectHoldTime: Setting_2<number>;
+  readonly scrubBytesPerSecond: Setting_2<number>;
+  readonly scrubInterval: Setting_2<number>;
+  readonly checkCRCOnRecover: Setting_2<boolean>;
+  readonly enabledAppendPropCRC: Setting_2<boolean>;
+  readonly messageDelayLevel: Setting_2<string>;
+  readonly readUnCommitted: Setting_2<boolean>;
 };
-export declare const storedPopTopic: (group: string, topic: string, flag: RetryFlag) => string;
-export declare function streamPair(clock: Clock): [MemoryStream, MemoryStream];
-export declare const string: Kind<string>;
-export declare function subscribeQueuesOf(topic: string, route: TopicRouteData): MessageQueue[];
-export declare function switchOption(field: string, value: boolean | undefined, fallback: boolean): boolean;
-export declare function tagsCodeOf(tags: string | undefined): bigint;
 export declare function takeBackup(options: TakeBackupOptions): Promise<BackupSummary>;
-export declare const templateToken: (connection?: string) => symbol;
-export declare function text(fallback: string, doc: string, traits?: SettingTraits): Setting<string>;
-export declare const time: Kind<number>;
-export declare const tlsInEffect: (settings: TlsSettings) => TlsSettings;
 export declare const tlsSettings: {
-  readonly 'tls.server.mode': Setting<'disabled' | 'enforcing' | 'permissive'>;
-  readonly 'tls.config.file': Setting<string>;
-  readonly 'tls.server.certPath': Setting<string>;
-  readonly 'tls.server.keyPath': Setting<string>;
-  readonly 'tls.server.keyPassword': Setting<string>;
-  readonly 'tls.server.need.client.auth': Setting<'none' | 'optional' | 'require'>;
-  readonly 'tls.server.authClient': Setting<boolean>;
-  readonly 'tls.server.trustCertPath': Setting<string>;
-  readonly useTLS: Setting<boolean | undefined>;
-  readonly 'tls.enable': Setting<boolean | undefined>;
-  readonly 'tls.client.certPath': Setting<string>;
-  readonly 'tls.client.keyPath': Setting<string>;
-  readonly 'tls.client.keyPassword': Setting<string>;
-  readonly 'tls.client.authServer': Setting<boolean>;
-  readonly 'tls.client.trustCertPath': Setting<string>;
-  readonly 'tls.client.serverName': Setting<string>;
-  readonly 'tls.ciphers': Setting<string>;
-  readonly 'tls.protocols': Setting<string>;
+  readonly 'tls.server.mode': Setting_2<'disabled' | 'enforcing' | 'permissive'>;
+  readonly 'tls.config.file': Setting_2<string>;
+  readonly 'tls.server.certPath': Setting_2<string>;
+  readonly 'tls.server.keyPath': Setting_2<string>;
+  readonly 'tls.server.keyPassword': Setting_2<string>;
+  readonly 'tls.server.need.client.auth': Setting_2<'none' | 'optional' | 'require'>;
+  readonly 'tls.server.authClient': Setting_2<boolean>;
+  readonly 'tls.server.trustCertPath': Setting_2<string>;
+  readonly useTLS: Setting_2<boolean | undefined>;
+  readonly 'tls.enable': Setting_2<boolean | undefined>;
+  readonly 'tls.client.certPath': Setting_2<string>;
+  readonly 'tls.client.keyPath': Setting_2<string>;
+  readonly 'tls.client.keyPassword': Setting_2<string>;
+  readonly 'tls.client.authServer': Setting_2<boolean>;
+  readonly 'tls.client.trustCertPath': Setting_2<string>;
+  readonly 'tls.client.serverName': Setting_2<string>;
+  readonly 'tls.ciphers': Setting_2<string>;
+  readonly 'tls.protocols': Setting_2<string>;
 };
-export declare const topic: Kind<string>;
-export declare const topicFilterTypes: readonly ['SINGLE_TAG', 'MULTI_TAG'];
-export declare function topicKind(
-  topic: string,
-  brokers?: readonly {
-    readonly cluster: string;
-    readonly brokerName: string;
-  }[],
-): TopicKind;
-export declare function topicOfPopRetry(group: string, storedTopic: string): string | undefined;
-export declare function topicProblem(topic: string): string | undefined;
 export declare const topicTypes: readonly ['normal', 'fifo', 'delay', 'transaction', 'priority'];
-export declare const topics: (separator: string) => Kind<string>;
-export declare function transactionType(sysFlag: number): TransactionType;
 export declare function typeOrmAdapter<Manager extends TypeOrmManager>(dataSource: TypeOrmDataSource<Manager>): DatabaseAdapter<Manager>;
 export declare function typeOrmTransactionalAdapter<
   Manager extends TypeOrmManager & {
@@ -18460,18 +8454,3 @@ export declare function typeOrmTransactionalAdapter<
   runInTransaction: <T>(work: () => Promise<T>, options: never) => Promise<T>,
   connectionName?: string,
 ): DatabaseAdapter<Manager>;
-export declare function typeOrmTransactions<Manager extends TypeOrmManager>(
-  dataSource: TypeOrmDataSource<Manager>,
-): SqlTransactions<Manager>;
-export declare const versionName: (ordinal: number) => string;
-export declare const versionOrdinal: (name: string) => number | undefined;
-export declare function withCompression(sysFlag: number, type: CompressionType): number;
-export declare function withGrpcEndpoint(logger: Logger, endpoint: () => string | undefined): Logger;
-export declare function withTransactionType(sysFlag: number, type: TransactionType): number;
-export declare function withoutCompression(sysFlag: number): number;
-export declare const withoutFlagValue: (error: string) => string;
-export declare const withoutPasswords: (text: string) => string;
-export declare function withoutProperties<C extends Command>(send: C): C;
-export declare function writeBlank(target: Buffer, at: number, size: number): void;
-export declare function writeJson(value: JsonValue, style?: JsonStyle): string;
-export declare function writeRecord(target: Words, at: number, content: RecordOf<Properties>, place: RecordPlace): number;

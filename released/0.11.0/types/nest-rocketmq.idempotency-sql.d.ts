@@ -8,7 +8,4 @@ export {
   SqlTransactions,
   TypeOrmDataSource,
   TypeOrmManager,
-  drizzleTransactions,
-  pgTransactions,
-  typeOrmTransactions,
 } from './declarations.js';

@@ -1,7 +1,5 @@
 export {
-  Measured,
   PrometheusClient,
-  RocketMQMetrics,
   RocketMQMetricsModule,
   RocketMQMetricsModuleAsyncOptions,
   RocketMQMetricsModuleExtras,

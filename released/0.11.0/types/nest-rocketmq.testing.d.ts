@@ -11,7 +11,6 @@ export {
   RocketMQTestingModuleOptions,
   RocketMQTestingOptions,
   RocketMQTestingOverrideOptions,
-  VirtualClock,
   WaitOptions,
   rehearse,
 } from './declarations.js';

@@ -15,10 +15,8 @@ export {
   RestoreBackupOptions,
   SingleBrokerConfig as BrokerConfig,
   TakeBackupOptions,
-  brokerSettings as replicaSettings,
   checkBackup,
   createBroker,
   restoreBackup,
-  singleBrokerSettings as brokerSettings,
   takeBackup,
 } from './declarations.js';

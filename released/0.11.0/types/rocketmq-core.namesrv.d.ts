@@ -1,10 +1,1 @@
-export {
-  ControllerStatus,
-  NameServer,
-  NameServerFigures,
-  NameServerOptions,
-  NamesrvConfig,
-  ReplicaSetStatus,
-  controllerMetrics,
-  namesrvSettings,
-} from './declarations.js';
+export { ControllerStatus, NameServer, NameServerFigures, NameServerOptions, NamesrvConfig, ReplicaSetStatus } from './declarations.js';

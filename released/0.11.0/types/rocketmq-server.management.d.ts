@@ -1,1 +1,1 @@
-export { Management, ManagementOptions, controllerReadiness, openManagement } from './declarations.js';
+export { Management, ManagementOptions, openManagement } from './declarations.js';

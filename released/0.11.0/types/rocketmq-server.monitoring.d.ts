@@ -1,1 +1,1 @@
-export { BrokerHost, Health, Management, ManagementOptions, MonitoredServer, openGateway, serveManagement } from './declarations.js';
+export { Health, Management, ManagementOptions, MonitoredServer, serveManagement } from './declarations.js';

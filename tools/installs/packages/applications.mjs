@@ -1,10 +1,9 @@
 // Existing applications: CommonJS services with a pinned Nest and their own TypeScript and ts-jest, which are installed before our packages arrive.
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { filesUnder, manifest } from '../../../scripts/build/tree.mjs';
-import { withFullImports } from '../../../scripts/release/full-package.mjs';
-import { firstStep, install, installsFullPackage, pnpmSettings, ways } from './installs.mjs';
+import { manifest } from '../../../scripts/build/tree.mjs';
+import { firstStep, install, pnpmSettings, ways } from './installs.mjs';
 import { emptyProject, run, withoutSlowStart } from './projects.mjs';
 
 /** What `nest new` gave at the time of each major version. */
@@ -28,12 +27,10 @@ function dependenciesOf({ nest, platform, terminus, isMonorepo }) {
   };
 }
 
-function writeSources(path, { platform, isMonorepo, way }) {
+function writeSources(path, { platform, isMonorepo }) {
   const write = (name, value) => writeFileSync(join(path, name), JSON.stringify(value));
   const sourceRoot = isMonorepo ? 'apps/shop/src' : 'src';
   cpSync('tools/installs/packages/shop', join(path, sourceRoot), { recursive: true });
-  if (installsFullPackage(way))
-    for (const file of filesUnder(join(path, sourceRoot))) writeFileSync(file, withFullImports(readFileSync(file, 'utf8')));
   const adapter = { express: 'ExpressAdapter', fastify: 'FastifyAdapter' }[platform];
   writeFileSync(join(path, sourceRoot, 'adapter.ts'), `export { ${adapter} as Adapter } from '@nestjs/platform-${platform}';\n`);
   const decorators = { experimentalDecorators: true, emitDecoratorMetadata: true };

@@ -1,4 +1,4 @@
-// Checks an installed full package, in a project that has no other package of ours.
+// Checks an installation that has all parts: the full package, or the git URL.
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,8 @@
 // Installs the packages with the commands of the manual, into applications outside of this clone.
 import assert from 'node:assert/strict';
-import { appendFileSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
+import { appendFileSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { manifest } from '../../../scripts/build/tree.mjs';
 import { commitCopy } from '../../ci/work-tree.mjs';
 import { fullTarballName } from '../../../scripts/release/full-package.mjs';
@@ -20,20 +20,12 @@ export const [, pnpmSettings] = /^```yaml\n([^]*?)^```$/m.exec(page);
 
 const { version } = manifest('.');
 const separate = ['rocketmq-core', 'nest-rocketmq', 'rocketmq-console'].map((name) => `./${name}-${version}.tgz`).join(' ');
-/** The commands of earlier manuals, which must keep working. */
-const earlierWays = {
-  rootTarball: `npm install ./rocketmq-nest-${version}.tgz`,
-  pnpmSeparate: `pnpm add ${separate}`,
-  folders:
-    'npm config set install-links true --location project && npm install ../rocketmq/libs/rocketmq-core ../rocketmq/libs/nest-rocketmq ../rocketmq/apps/console',
-};
-export const ways = { npm, pnpm, yarn, git, ...earlierWays };
+export const ways = { npm, pnpm, yarn, git, pnpmSeparate: `pnpm add ${separate}`, npmSeparate: `npm add ${separate}` };
 export const serversWay = tarballs;
 export const installsFullPackage = (way) => ways[way].includes(fullTarballName());
 
-/** Runs a command of the manual in an application, beside which this clone is `../rocketmq`. */
+/** Runs a command of the manual in an application. */
 export async function install(application, command, env) {
-  symlinkSync(resolve('.'), join(application, '../rocketmq'));
   const gitUrl = () => `git+file://${commitCopy(join(application, '../repository'))}`;
   const typed = command.replace('<git URL>', gitUrl);
   await run('sh', ['-c', typed], { cwd: application, env });

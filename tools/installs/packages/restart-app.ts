@@ -28,7 +28,7 @@ class ShippingListener {
 
 @Module({
   imports: [
-    RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: process.env.NAMESRV_ADDR, ensureTopics: 'create', waitForBrokerMs: 60_000 }),
+    RocketMQModule.forRoot({ namesrvAddr: process.env.NAMESRV_ADDR, ensureTopics: 'create', waitForBrokerMs: 60_000 }),
     RocketMQDatabaseModule.forRoot({ adapter: pgAdapter(pool), createTables: true }),
   ],
   controllers: [OrdersController],

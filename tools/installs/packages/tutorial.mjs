@@ -3,7 +3,7 @@
 // Nest CLI, and in the ports, the folder of the data, the time limits of tests and the address to which Observe reports.
 import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { manifest } from '../../../scripts/build/tree.mjs';
 import { withAdditions } from './additions.mjs';
@@ -18,8 +18,8 @@ const PATIENT = `-- --hookTimeout ${TIMEOUT_MS} --testTimeout ${TIMEOUT_MS}`;
 
 export const blocksOf = (markdown) => [...markdown.matchAll(/^```(\w*)\n([^]*?)^```$/gm)].map(([, language, text]) => ({ language, text }));
 
-const page = readFileSync('docs/start.md', 'utf8');
-const blocks = blocksOf(page);
+/** @param checkout has the page, which may be that of the last release */
+const pageOf = (checkout = '.') => readFileSync(join(checkout, 'docs/start.md'), 'utf8');
 /** The page has such a block for each package manager. */
 const createsApplication = ({ text }) => text.includes(' --package-manager ');
 
@@ -28,14 +28,14 @@ export const typedWith = (manager, command) =>
   manager === 'npm' ? command : command.replace(/^(npm|npx --no-install)/, manager).replace(' -- ', ' ');
 
 /** Runs the commands of the first step in a new folder. @returns the folder of the application */
-export async function createApplication(folder, tarball, { manager, env }) {
+export async function createApplication(folder, tarball, { manager, env, checkout }) {
   mkdirSync(folder);
   let cwd = folder;
-  const { text } = blocks.find((block) => block.text.includes(` --package-manager ${manager}\n`));
+  const { text } = blocksOf(pageOf(checkout)).find((block) => block.text.includes(` --package-manager ${manager}\n`));
   for (const command of text.trimEnd().split('\n')) {
     if (command.startsWith('cd ')) {
       cwd = join(cwd, command.slice('cd '.length));
-      copyFileSync(tarball, join(cwd, basename(tarball)));
+      copyFileSync(tarball, join(cwd, /nest-rocketmq-full-\S+/.exec(text)[0]));
     } else {
       await new Terminal(command.replace(/^(npx|pnpm dlx) @nestjs\/cli new/, NEST_NEW), { cwd, env, timeoutMs: 3 * TIMEOUT_MS }).succeeds();
     }
@@ -104,11 +104,12 @@ class Reader {
 /** Writes the code of the tutorial into the result of `createApplication`, and runs none of its commands. */
 export async function writeShop(application, tools) {
   const reader = new Reader(application, tools);
-  for (const { language, text } of blocks) if (['ts', 'diff'].includes(language)) await reader.follow(language, text);
+  for (const { language, text } of blocksOf(pageOf(tools.checkout)))
+    if (['ts', 'diff'].includes(language)) await reader.follow(language, text);
 }
 
 /** Asks for what the page of the console at the tutorial's link shows: the last order, and no other. */
-async function findDeadLetter({ addresses, lastSent }) {
+async function findDeadLetter({ addresses, lastSent }, page) {
   const [, query] = /<http:\/\/127\.0\.0\.1:8082\/#\/(dead-letters\?[^>]+)>/.exec(page);
   const list = async () => (await (await fetch(new URL(`api/${query}`, addresses.console))).json()).messages;
   // The shop logs a dead letter before the broker has it. The time limit of the terminal ends the wait.
@@ -141,10 +142,12 @@ async function rehearseWithoutDecorator(application, { manager, env }) {
  */
 export async function runTutorial(application, tools, collector) {
   const reader = new Reader(application, tools);
+  const page = pageOf(tools.checkout);
+  const blocks = blocksOf(page);
   try {
     for (const { language, text } of blocks.filter((block) => !createsApplication(block))) await reader.follow(language, text);
     await reader.follow('sh', 'npm test app.controller');
-    await findDeadLetter(reader);
+    await findDeadLetter(reader, page);
     // Only an application that still passes Observe's instrument to Nest reports the methods that a request has called.
     await collector.receives('OrdersController', reader.shop);
     // The page shows the warnings about the failures that the reader provokes.

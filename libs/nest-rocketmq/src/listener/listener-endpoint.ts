@@ -1,36 +1,34 @@
-import type { ConsumeContext, ConsumeResult, NextDelivery, ReceivedMessage } from 'rocketmq-core/client';
+import type { ConsumeResult, NextDelivery, ReceivedMessage } from 'rocketmq-core/client';
+import type { CallerOf } from 'rocketmq-core/internal/client';
 import type { ListenerSettings } from './listener-options.js';
 import type { RetryOptions } from './outcome.js';
 import type { OutageReport } from './retry-policy.js';
 
-type CallerOf = NonNullable<ConsumeContext['callerOf']>;
-
-/** The sender of a request. @internal */
+/** The sender of a request. */
 export type Caller = NonNullable<ReturnType<CallerOf>>;
 
 /** What the consumer passes to each call. */
 export interface EndpointCall {
   readonly signal: AbortSignal;
-  /** Returns `signal` without telling the consumer that the application has taken it. @internal */
+  /** Returns `signal` without telling the consumer that the application has taken it. */
   peekSignal?(): AbortSignal;
-  /** Whether `signal` has fired, without the cost of creating it. @internal */
+  /** Whether `signal` has fired, without the cost of creating it. */
   readonly isAborted?: boolean;
-  /** Pauses the listener. @returns whether the failure of the message uses no attempt @internal */
+  /** Pauses the listener. @returns whether the failure of the message uses no attempt */
   reportOutage?(message: ReceivedMessage, report: OutageReport): boolean;
-  /** With a rate limit, the call counts from when the returned function is called. @internal */
+  /** With a rate limit, the call counts from when the returned function is called. */
   postpone?(): (() => void) | undefined;
-  /** The failure of the message uses no attempt, and the message is redelivered immediately. @internal */
+  /** The failure of the message uses no attempt, and the message is redelivered immediately. */
   putBack?(message: ReceivedMessage, isSuspect: boolean): void;
-  /** Whether the message was put back, because it may have made a whole batch fail. @internal */
+  /** Whether the message was put back, because it may have made a whole batch fail. */
   isSuspect?(message: ReceivedMessage): boolean;
-  /** @internal */
   readonly callerOf?: CallerOf;
 }
 
 /** What becomes of a message whose delivery with this number failed, as its consumer and its broker decide. */
 export type RedeliveryRule = (attempt: number, request: RetryOptions) => NextDelivery;
 
-/** Defines when a listener counts as stalled. @internal */
+/** Defines when a listener counts as stalled. */
 export interface StallRule {
   readonly afterMs: number;
   /** One ordered call holds up its queue or key, even while other calls finish. */
@@ -39,7 +37,6 @@ export interface StallRule {
   readonly isFull: boolean;
 }
 
-/** @internal */
 export interface Stall {
   /** When the oldest call began. */
   readonly since: Date;
@@ -51,7 +48,7 @@ export interface ListenerEndpoint {
   readonly settings: ListenerSettings;
   /** For a handler with one of Nest's decorators, whose settings are named after its pattern: the name of its method. */
   readonly patternHandler?: string | undefined;
-  /** Set for an idempotent listener. @internal */
+  /** Set for an idempotent listener. */
   readonly idempotency?:
     | {
         readonly hasKeyFunction: boolean;
@@ -60,15 +57,14 @@ export interface ListenerEndpoint {
     | undefined;
   /** Whether it is idempotent by a `key` function without a `scope`. */
   readonly hasUnscopedKeys?: boolean;
-  /** The scope of its idempotency keys. It is undefined for a listener that is not idempotent. @internal */
+  /** The scope of its idempotency keys. It is undefined for a listener that is not idempotent. */
   readonly keyScope?: string | undefined;
-  /** Whether its decorator or its typed topic says that it responds to requests. @internal */
+  /** Whether its decorator or its typed topic says that it responds to requests. */
   readonly replies?: boolean;
-  /** @internal */
   readonly openCalls?: { stall(rule: StallRule): Stall | undefined };
-  /** The pattern handlers that share this listener. @internal */
+  /** The pattern handlers that share this listener. */
   readonly handlers?: readonly ListenerEndpoint[];
-  /** Those of them that a message is for. @internal */
+  /** Those of them that a message is for. */
   readonly handlersOf?: (message: ReceivedMessage) => readonly ListenerEndpoint[];
   /**
    * Runs before the first message.

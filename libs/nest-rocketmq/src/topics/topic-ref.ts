@@ -33,9 +33,7 @@ export type ReceivedOf<R> = R extends TopicRef<never, infer Out, unknown> ? Out 
 /** The reply type of requests. */
 export type ReplyOf<R> = R extends TopicRef<never, unknown, infer Reply> ? Reply : never;
 
-export const topicRef = <In, Out, Reply>(
-  parts: Pick<TopicRef, 'topic' | 'tag' | 'codec' | 'type' | 'hasReply'>,
-): TopicRef<In, Out, Reply> => ({
+export const topicRef = <In, Out, Reply>(parts: Omit<TopicRef, typeof brand>): TopicRef<In, Out, Reply> => ({
   ...parts,
   [brand]: {},
 });

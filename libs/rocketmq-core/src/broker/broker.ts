@@ -132,7 +132,7 @@ export class Broker {
     return this.boundProxyAddress;
   }
 
-  /** For `rocketmq-grpc`. @throws OperationFailed `unavailable` before the broker has started @internal */
+  /** For `rocketmq-grpc`. @throws OperationFailed `unavailable` before the broker has started */
   get gatewayHost(): GatewayHost {
     if (this.host === undefined) throw new OperationFailed('unavailable', 'start the broker before its gateway');
     return this.host;

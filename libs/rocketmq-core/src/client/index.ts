@@ -14,3 +14,4 @@ export type { PoppedMessage } from './consumer/pop/pop-answer.js';
 export { requestSigning } from './instance/request-hooks.js';
 export { publishQueuesOf } from './instance/route-table.js';
 export { QueueCursor } from './producer/queue-choice.js';
+export type { CallerOf } from './message-types.js';

@@ -81,7 +81,7 @@ export interface RequestOptions extends SendOptions {
    * For a request with several replies. It sees each reply, and the request resolves with the `last` one. A `partial` reply restarts the time limit.
    * @internal
    */
-  readonly roleOf?: (reply: ReplyMessage) => 'ignored' | 'partial' | 'last';
+  readonly roleOf?: ReplyRoleOf;
   /** Takes the place of `sendMsgTimeoutMs`. Unlike `timeoutMs`, it does not limit the wait for a broker. @internal */
   readonly defaultTimeoutMs?: number;
 }
@@ -192,8 +192,12 @@ export interface ConsumeContext {
   /** Whether an earlier call has put the message back as a suspect. @internal */
   isSuspect?(message: ReceivedMessage): boolean;
   /** Returns the sender of a request that is the only message of this call. @internal */
-  callerOf?(request: ReceivedMessage, send: SendReply): RequestCaller | undefined;
+  readonly callerOf?: CallerOf;
 }
+
+export type CallerOf = (request: ReceivedMessage, send: SendReply) => RequestCaller | undefined;
+
+export type ReplyRoleOf = (reply: ReplyMessage) => 'ignored' | 'partial' | 'last';
 
 /** @internal */
 export type SendReply = (reply: OutgoingMessage, options: SendOptions) => Promise<unknown>;

@@ -2,7 +2,8 @@ import { X509Certificate } from 'node:crypto';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { releasedPath, releasesSince } from '../../../../tools/capture-release/releases.mjs';
+import { lastRelease, releasedPath } from '../../../../tools/capture-release/releases.mjs';
+import { unannouncedBreaks } from '../../../../tools/capture-release/upgrade-steps.mjs';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { run } from '../root/system.js';
 import { image, repository } from './containers.js';
@@ -45,9 +46,9 @@ describe('the chart', () => {
     expect(parse(readFileSync(join(chart, 'Chart.yaml'), 'utf8'))).toMatchObject({ version, appVersion: version });
   });
 
-  it.each(releasesSince('chart'))('has the values of %s with their defaults, and renders with that file', async (release) => {
-    const values = parse(readFileSync(releasedPath(release, 'chart/values.yaml'), 'utf8')) as Record<string, unknown>;
-    expect(parse(readFileSync(join(chart, 'values.yaml'), 'utf8'))).toMatchObject(values);
+  it('has the values of the last release with their defaults, and renders with that file', async () => {
+    const values = parse(readFileSync(releasedPath(lastRelease(), 'chart/values.yaml'), 'utf8')) as Record<string, unknown>;
+    expect(unannouncedBreaks(values, parse(readFileSync(join(chart, 'values.yaml'), 'utf8')))).toEqual([]);
     expect((await Manifests.render(values)).get('StatefulSet').spec.replicas).toBe(3);
   });
 

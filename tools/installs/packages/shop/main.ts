@@ -5,7 +5,7 @@ import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { RocketMQClient, RocketMQConnection, RocketMQModule, RocketMQServer } from 'nest-rocketmq';
 import { EmbeddedRocketMQ, EmbeddedRocketMQModule } from 'nest-rocketmq/embedded';
-import { LoopbackGuard, RocketMQConsoleModule } from 'rocketmq-console/nest';
+import { LoopbackGuard, RocketMQConsoleModule } from 'nest-rocketmq/console/nest';
 import { firstValueFrom } from 'rxjs';
 import { Adapter } from './adapter';
 import { useConsole } from './console';

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClientInstance } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/internal/testing';
-import { releases } from '../../../../../tools/capture-release/releases.mjs';
+import { lastRelease } from '../../../../../tools/capture-release/releases.mjs';
 import { MongoDb } from '../../../../rocketmq-core/test/kit/mongodb.js';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
@@ -22,7 +22,7 @@ const CUSTOMERS = 4;
 const ORDERS_SIDE_BY_SIDE = 40;
 const PATIENCE = { timeoutMs: 150_000, pauseMs: 100 };
 const servers = { postgres: () => Postgres.start(), mysql: () => MySql.start(), mongodb: () => MongoDb.start() };
-const previous = releases().at(-1);
+const previous = lastRelease();
 
 async function openTables(dialect: keyof typeof servers, url: string) {
   if (dialect === 'mongodb') {

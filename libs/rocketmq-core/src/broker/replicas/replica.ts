@@ -106,7 +106,7 @@ export class Replica {
     return this.host.role;
   }
 
-  /** As `Broker.gatewayHost`. @internal */
+  /** As `Broker.gatewayHost`. */
   get gatewayHost(): Broker['gatewayHost'] {
     return (this.host.former ?? this.host.broker).gatewayHost;
   }

@@ -118,7 +118,7 @@ export class Redelivery {
     return (usesTimer && (await this.sendWithTimer(failed, delay))) || this.handBackTo(failed, delay.orLevel);
   }
 
-  /** The time until the message is due again, which is infinite for a dead letter. Does not throw. @internal */
+  /** The time until the message is due again, which is infinite for a dead letter. Does not throw. */
   async delayOf(failed: FailedMessage & Failure): Promise<number> {
     if (failed.kind === 'dead-letter' || (await this.isLast(failed))) return Infinity;
     return brokerDelay(failuresOf(failed) + 1, failed, this.parts.levelsMs);

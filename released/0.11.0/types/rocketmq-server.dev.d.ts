@@ -1,1 +1,0 @@
-export { DevOptions, runDev } from './declarations.js';

@@ -1,1 +1,0 @@
-export { readPlainAclFiles } from './declarations.js';

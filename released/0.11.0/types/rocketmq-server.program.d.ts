@@ -1,1 +1,0 @@
-export { LogSettings, openLogger, readCommandLine, runMain } from './declarations.js';
