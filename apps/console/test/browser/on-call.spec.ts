@@ -65,7 +65,7 @@ async function startShop(): Promise<void> {
       ...options,
     });
   const imports = [
-    RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr, client: { credentials } }),
+    RocketMQModule.forRoot({ namesrvAddr, client: { credentials } }),
     RocketMQDatabaseModule.forRoot({ adapter: pgAdapter(pool), createTables: true, relay: false }),
     RocketMQMetricsModule.register({ prometheus, register, lag: false }),
     mount('console'),

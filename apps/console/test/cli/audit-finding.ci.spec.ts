@@ -14,7 +14,7 @@ let app: INestApplicationContext;
 let namesrvAddr: string;
 
 beforeAll(async () => {
-  const root = RocketMQTestingModule.forRoot({ topics: [topic], standInDatabase: true, options: { defaults: '0.6' } });
+  const root = RocketMQTestingModule.forRoot({ topics: [topic], standInDatabase: true });
   app = await NestFactory.createApplicationContext(root, { logger: false, abortOnError: false });
   namesrvAddr = app.get(RocketMQConnection).unwrap().namesrvAddresses.join(';');
 });

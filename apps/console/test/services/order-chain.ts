@@ -74,7 +74,7 @@ export class ChainService {
     const observers: Observer[] = [{ duplicateSkipped: ({ differs }) => void this.skipped.push(differs) }];
     @Module({
       imports: [
-        RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr, observers }),
+        RocketMQModule.forRoot({ namesrvAddr, observers }),
         RocketMQDatabaseModule.forRoot({ adapter: this.pool.adapter, createTables: true, keepSentMs: 86_400_000, relay }),
       ],
     })

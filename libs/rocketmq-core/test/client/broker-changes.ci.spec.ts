@@ -256,9 +256,9 @@ describe('removeBroker', () => {
 });
 
 describe('a send to a read-only topic', () => {
-  it.each([undefined, '0.6'] as const)('names the missing write permission with the defaults %s', async (defaults) => {
+  it('names the missing write permission', async () => {
     await create('Closed', 'all', { perm: 4 });
-    const producer = (await cluster.client({ defaults })).producer({ group: 'P' });
+    const producer = (await cluster.client()).producer({ group: 'P' });
     await producer.start();
     await expect(producer.send({ topic: 'Closed', body: 'x' })).rejects.toThrow('the topic or its brokers are read-only');
   });

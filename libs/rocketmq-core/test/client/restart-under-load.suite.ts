@@ -54,7 +54,7 @@ interface Servers {
 
 /** Restarts the servers while sends are in flight, and expects that none fails, is lost or overtakes another of its key. */
 export async function expectSendsToOutlast(servers: Servers, topic: string): Promise<void> {
-  const client = new ClientInstance({ namesrvAddr: servers.namesrvAddr, defaults: '0.6' });
+  const client = new ClientInstance({ namesrvAddr: servers.namesrvAddr });
   try {
     await client.start();
     await client.admin().topics.createOrUpdate({ topic, readQueueNums: 2, writeQueueNums: 2 });

@@ -43,7 +43,7 @@ const outlastTimeout = (producer: Producer) => failure(producer.send(message, { 
 describe('with waitForBrokerMs', () => {
   it.each<[string, ClientOptions, boolean]>([
     ['the broker restarts', {}, false],
-    ['the broker and the name server restart', { defaults: '0.6', pollNameServerIntervalMs: 200 }, true],
+    ['the broker and the name server restart', { pollNameServerIntervalMs: 200 }, true],
   ])('every kind of send succeeds when %s', async (_, options, restartsAll) => {
     const client = await cluster.client(options);
     const listeners = { only: { executeLocalTransaction: () => 'commit' as const, checkLocalTransaction: () => 'commit' as const } };

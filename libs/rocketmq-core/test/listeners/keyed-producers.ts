@@ -65,7 +65,7 @@ export class KeyedProducers {
   private async addProducer(): Promise<Producer> {
     const host = `10.0.9.${this.clients.length + 1}`;
     const pollNameServerIntervalMs = this.clients.length === 0 ? 3000 : 30_000;
-    const client = clientOf(runtimeOf(this.stage.world, host), host, { defaults: '0.6', pollNameServerIntervalMs });
+    const client = clientOf(runtimeOf(this.stage.world, host), host, { pollNameServerIntervalMs });
     this.clients.push(client);
     await client.start();
     const producer = client.producer({ group: 'parcels' });
