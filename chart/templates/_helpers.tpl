@@ -87,7 +87,7 @@ securityContext:
   capabilities: { drop: [ALL] }
 {{- end }}
 
-{{/* `--reuse-values` from an earlier chart lacks newer values, so the templates repeat their defaults. */}}
+{{/* With `--reuse-values`, Helm takes the values that it stored at the installation, which may lack a key. So the templates repeat their defaults. */}}
 {{- define "rocketmq.bindAddress" -}}
 {{ .Values.bindAddress | default "0.0.0.0" }}
 {{- end }}

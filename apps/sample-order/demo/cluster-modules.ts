@@ -10,12 +10,12 @@ import type { Settings } from '../src/settings.js';
 import { demoSettings, type DemoSettings } from './demo-settings.js';
 import { FORMER_TOPIC } from './former-orders.listener.js';
 
-/** Naming the former topic lets the transaction log roll back an order of an earlier release, even if that was the first one. */
+/** Naming the former topic lets the transaction log roll back an order that was left open there, even if it has no row for that topic. */
 const demoOptions = (values: Settings) => ({ ...rocketmqOptions(values), transactions: { topics: [FORMER_TOPIC, topics.refunded.topic] } });
 
 const brokerFolder = (dataFolder: string) => join(dataFolder, 'rocketmq');
 
-/** Whether an earlier release may have left messages. An external cluster cannot be asked before the listeners are declared. */
+/** Whether the broker may still have messages in the former topic. An external cluster cannot be asked before the listeners are declared. */
 export function mayHaveFormerTopic({ NAMESRV_ADDR, DATA_DIR }: DemoSettings): boolean {
   if (NAMESRV_ADDR !== undefined) return true;
   const file = join(brokerFolder(DATA_DIR), 'store', 'config', 'topics.json');

@@ -10,7 +10,7 @@ const counters = pgTable('orders', { id: text('id').primaryKey(), confirmations:
 /** Counts how often each order was confirmed, so that the page can show that a duplicate changes nothing. */
 @Injectable()
 export class CountingOrdersRepository extends OrdersRepository implements OnModuleInit {
-  /** The migrations belong to the service, which has no such column. Databases of releases up to 0.4.0 already have it. */
+  /** The migrations belong to the service, which has no such column. An existing database of the demo already has it. */
   async onModuleInit(): Promise<void> {
     await this.database.queries.execute('ALTER TABLE orders ADD COLUMN IF NOT EXISTS confirmations integer DEFAULT 0 NOT NULL');
   }

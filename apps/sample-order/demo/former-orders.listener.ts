@@ -8,12 +8,12 @@ import { POINTS_PER_ITEM } from '../src/points/points.listener.js';
 import { PointsService } from '../src/points/points.service.js';
 import { weakKey } from './weak-points.listener.js';
 
-/** Releases up to 0.6.0 sent new orders to this topic as transactional messages. Releases up to 0.4.0 also sent their reminders there. */
+/** An existing data folder may have this topic, with new orders as transactional messages, and with their reminders. Nothing sends to it. */
 export const FORMER_TOPIC = 'orders';
 
 const placed = { topic: FORMER_TOPIC, selector: { tag: 'placed' }, codec: topics.placed.codec, consumeFrom: 'first' } as const;
 
-/** Handles the messages that are left in the data folder of such a release. The groups and keys are the same, so nothing is handled twice. */
+/** Handles the messages that are left in that topic. The groups and keys are the same, so nothing is handled twice. */
 @Injectable()
 export class FormerOrdersListener {
   constructor(

@@ -6,10 +6,10 @@ import { Database } from '../src/database/database.js';
 import type { OrderPlaced } from '../src/orders/order-messages.js';
 import { FORMER_TOPIC } from './former-orders.listener.js';
 
-/** The transaction log of releases up to 0.3.0. Only their databases have this table. */
+/** Records which orders were placed. A database has this table only if messages for this listener were sent from it. */
 const placements = pgTable('placements', { orderId: text('order_id').primaryKey(), isPlaced: boolean('is_placed').notNull() });
 
-/** Decides the transactions that such a release has left open. Their messages carry this name. */
+/** Decides the transactions that were left open in the former topic. Their messages carry this name. */
 @TransactionListener<OrderPlaced, OrderPlaced>({ name: 'OrderTransactionListener', topic: FORMER_TOPIC })
 @Injectable()
 export class FormerTransactionListener implements RocketMQTransactionListener<OrderPlaced> {
@@ -19,7 +19,7 @@ export class FormerTransactionListener implements RocketMQTransactionListener<Or
     throw new Error('this listener only checks old transactions: new orders use the outbox');
   }
 
-  /** The first row for an order stands, so the answer also holds for an old process that is still storing it. */
+  /** The first row for an order stands, so the answer also holds for a process that is still storing it. */
   async checkLocalTransaction({ payload: { orderId } }: TransactionMessage<OrderPlaced>) {
     const [placement] = await this.database.queries
       .insert(placements)

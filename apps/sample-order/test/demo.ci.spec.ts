@@ -32,12 +32,12 @@ describe('the demonstration page and the console', () => {
       .expect(200, /order-events/);
   });
 
-  it('show no topic of an earlier release in a new installation', async () => {
+  it('do not show the former topic in a new installation', async () => {
     const { text } = await http().get('/console/api/topics').expect(200);
     expect([text.includes('"new-orders"'), text.includes('"orders"')]).toEqual([true, false]);
   });
 
-  /** Restarts the service with the topic that the data folder of an earlier release contains. */
+  /** Restarts the service with the former topic, which an existing data folder may contain. */
   async function addFormerTopic(): Promise<void> {
     const { topics } = service.app.get(RocketMQConnection).unwrap().admin();
     if ((await topics.route('orders')) !== undefined) return;
@@ -46,7 +46,7 @@ describe('the demonstration page and the console', () => {
     service = await startShop({ DATA_DIR: service.folder });
   }
 
-  it('cancel an order whose reminder an earlier release has sent to the topic of orders', async () => {
+  it('cancel an order whose reminder was left in the former topic', async () => {
     await addFormerTopic();
     const orders = service.app.get(OrdersService);
     const [, { id }] = await Promise.all([
@@ -94,7 +94,7 @@ describe('the demonstration page and the console', () => {
     await http().get('/points?customer=linus').expect(200, { customer: 'linus', balance: 20 });
   });
 
-  it('handle an order once that an earlier release has left in the topic of orders', async () => {
+  it('handle an order once that was left in the former topic', async () => {
     await addFormerTopic();
     const payload = { orderId: 'earlier', customer: 'edsger', sku: 'book', quantity: 1 };
     for (const copy of [1, 2]) {

@@ -31,7 +31,7 @@ describe('the order service on PostgreSQL', () => {
     ordersSuite((testing) => startOrderService(testing, { DATABASE_URL: postgres.url }));
   });
 
-  it('keeps the tables of an earlier release, and decides the transactions that it left open', async () => {
+  it('keeps the table of placements, and decides the transactions that were left open in the former topic', async () => {
     const old = new pg.Client({ connectionString: postgres.url });
     await old.connect();
     await old.query(

@@ -5,7 +5,7 @@ const MARK = 'deleted:';
 
 /**
  * Takes the place of the deleted first administrator, whom the settings would otherwise create again at each start and promotion. It has the form of a
- * disabled user without rights, so that slaves, backups and earlier releases keep it too.
+ * disabled user without rights, so that slaves and backups keep it like any other user.
  */
 export const tombstoneOf = (username: string, random: Random): User => ({
   username,

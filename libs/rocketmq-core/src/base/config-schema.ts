@@ -6,7 +6,7 @@ export interface SettingTraits {
   readonly unit?: string;
   /** Never shown: `print` hides the value, and messages leave it out. */
   readonly secret?: boolean;
-  /** Why a value with which earlier releases started does not do what it says. A start warns of it, and a change at run time is refused. */
+  /** Why a value does not do what it says. A start only warns, so that a working settings file stays valid. A change at run time is refused. */
   readonly doubt?: (text: string) => string | undefined;
 }
 

@@ -98,7 +98,7 @@ export class KvCopyLoop {
     for (const brokerName of wasReadOnly) if (!isReadOnly.has(brokerName)) routes.addWritePerm(brokerName);
   }
 
-  /** Apache and release 0.2.0 cannot list their namespaces, and answer that they do not have this one. */
+  /** Apache's name servers cannot list their namespaces, and answer that they do not have this one. */
   private async namespacesOf(peer: string): Promise<Iterable<string>> {
     return (await this.list(peer, { namespace: '', listsNamespaces: true }))?.keys() ?? [ORDER_TOPIC_NAMESPACE];
   }

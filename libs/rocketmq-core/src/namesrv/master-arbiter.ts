@@ -20,7 +20,7 @@ interface Master extends BrokerKey, MasterClaim {
   readonly peer: Peer;
   /** The state version, which is 0 unless the master was elected. */
   readonly epoch: number;
-  /** False for Apache's brokers and those before 0.9.0, whose `bootTimestamp` is the time of their first registration. */
+  /** False for Apache's brokers, whose `bootTimestamp` is the time of their first registration. */
   readonly hasClaim: boolean;
 }
 
@@ -135,7 +135,7 @@ export class MasterArbiter {
     const master = isSameProcess(last, applicant)
       ? { ...applicant, term: Math.max(applicant.term, last.term, FIRST_TERM), bootTimestamp: last.bootTimestamp }
       : { ...applicant, term: Math.max(applicant.term, last.term + 1) };
-    // A master without an id is taken to have the last store, as it has after an upgrade, a rollback or a failover.
+    // A master without an id is taken to have the last store, as it has after a failover or a switch to Apache.
     const store = master.storeId === '' ? last : master;
     this.masters.set(master.brokerName, { ...master, storeId: store.storeId, starts: store.starts, logEnd: store.logEnd });
     return { ...outcome, ...(master.hasClaim && { claim: master, hadOtherStore: last.storeId !== '' && !continuesStore(store, last) }) };

@@ -60,7 +60,7 @@ describe('topic names', () => {
 });
 
 describe('group names', () => {
-  it('are created with up to 120 characters and accepted with up to 255, which older releases made', () => {
+  it('are created with up to 120 characters and accepted with up to 255, which Apache before 5.4 allows', () => {
     expect([newGroupProblem('g'.repeat(120)), groupProblem('g'.repeat(255))]).toEqual([undefined, undefined]);
     expect(newGroupProblem('g'.repeat(121))).toContain('the limit is 120');
     expect(groupProblem('g'.repeat(256))).toContain('the limit is 255');

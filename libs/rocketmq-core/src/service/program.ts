@@ -132,7 +132,7 @@ function readSettings<T extends SettingTable>(
   return message === undefined ? { kind: 'settings', values, warnings, isGiven: (key) => given.has(key) } : { kind: 'refused', message };
 }
 
-/** Apache starts with TLS options whose files are missing, and so did the releases that ignored them. Only those that demand TLS end the start. */
+/** Apache starts with TLS options whose files are missing, so only those that demand TLS end the start. */
 function collectUsable<T extends SettingTable>(table: T, sources: SettingSources): CollectedSettings<T> {
   const collected = collectSettings(table, sources);
   const options = collected.fromJava.filter(({ key }) => key.startsWith('tls.')).map(({ source }) => source);

@@ -205,7 +205,7 @@ describe('messages in flight in a set', () => {
     },
   );
 
-  it('are not passed at a SYNC_MASTER before the slave has their retry, which a slave of another release would not check', async () => {
+  it('are not passed at a SYNC_MASTER before the slave has their retry, which a slave of Apache would not check', async () => {
     const master = await set.add('SYNC_MASTER', { slaveTimeout: 1000 });
     await set.addSlave(master, { haMasterAddress: await relay.to(master) });
     const [a] = await withGap(master);
@@ -215,7 +215,7 @@ describe('messages in flight in a set', () => {
     expect(await master.offset('T')).toBe(0);
   });
 
-  it('are not passed in the offsets that an ASYNC_MASTER shows to slaves of other releases, until the log has their retry', async () => {
+  it('are not passed in the offsets that an ASYNC_MASTER shows to slaves of Apache, until the log has their retry', async () => {
     const master = await set.add('ASYNC_MASTER');
     await set.addSlave(master, { haMasterAddress: await relay.to(master) });
     const shown = async () => {

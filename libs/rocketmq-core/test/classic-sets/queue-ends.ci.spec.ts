@@ -78,7 +78,7 @@ describe('queues whose messages precede the log of a slave', () => {
   it('lose no delayed message when a master without their ends has started them again at 0', async () => {
     const slave = await set.addSlave(master);
     await settled(async () => expect(await timerOffsetOf(slave)).toBe(3));
-    // The state of a replaced replica of Apache or of release 0.2.0.
+    // The state of a replaced replica of Apache.
     await expire(master, 'consumequeue');
     await master.runAs('ASYNC_MASTER');
     await sendDelayed('new', 4);

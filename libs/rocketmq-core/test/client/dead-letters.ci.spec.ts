@@ -267,7 +267,7 @@ describe('dead letters', () => {
       expect((await inbox.until(5)).map(({ body }) => body.toString()).sort()).toEqual(numbered(5));
     });
 
-    it('that is resent below the offset of an earlier release, and stays pending when a filter leaves them', async () => {
+    it('that is resent below an offset that was stored without marks, and stays pending when a filter leaves them', async () => {
       await consume();
       await die(5);
       const { groups, offsets } = client.admin();

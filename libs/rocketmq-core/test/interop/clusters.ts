@@ -130,5 +130,5 @@ export const apacheServers: readonly ApacheKind[] = apacheVersions.servers
 /** The Apache clients and tools for the tests of our servers. */
 export const clientVersions = apacheVersions.servers.map(({ client }) => client);
 
-/** Outside the long set, older releases only send and receive, and play the scenes in which they differ from the newest. */
+/** Outside the long set, older versions of Apache only send and receive, and play the scenes in which they differ from the newest. */
 export const playsEveryScene = (version: string): boolean => isLong || version === '5.5.1';

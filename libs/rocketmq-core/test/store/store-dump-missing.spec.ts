@@ -68,7 +68,7 @@ describe('a queue that lacks', () => {
 });
 
 describe('queue offsets that were given out twice are found', () => {
-  /** As in a store of Apache or an earlier release. With the count, a start rebuilds the queue instead. */
+  /** As in a store of Apache. With the count, a start rebuilds the queue instead. */
   const forgetEntryCount = (files: MemoryFileSystem) => writeAt(files, '/store/checkpoint', 496, Buffer.alloc(16));
 
   it('after a topic had lost its folder', async () => {

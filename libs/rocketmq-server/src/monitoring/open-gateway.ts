@@ -4,7 +4,7 @@ import type { Gateway, GatewayOptions } from 'rocketmq-grpc';
 
 const MISSING = 'gRPC clients cannot connect: install the rocketmq-grpc package alongside rocketmq-server, using the same version';
 
-/** As `Gateway.open`. Installations of earlier releases lack that package, so like a taken port this fails only when the settings name the port. */
+/** As `Gateway.open`. That package is optional, so like a taken port, its absence is an error only when the settings name the port. */
 export async function openGateway(options: GatewayOptions, logger: Logger): Promise<Gateway | undefined> {
   const port = options.config?.grpcServerPort;
   if (port === -1) return undefined;

@@ -46,7 +46,7 @@ export function consoleApp(access: Access, settings: ConsoleSettings): Hono<Cons
   app.use(secureHeaders({ contentSecurityPolicy, xFrameOptions: 'DENY', strictTransportSecurity: false }));
   app.use(async (context: RequestContext, next) => {
     assertAllowedHost(context, settings.allowedHosts);
-    // A restart would not bring a missing cluster back. This is a query rather than a path, so that a probe also passes at older releases.
+    // A liveness probe must pass without the cluster, because a restart of the console would not bring it back.
     if (context.req.path === '/' && context.req.query('liveness') !== undefined) return context.text('ok\n');
     await access.assertServing();
     return next();

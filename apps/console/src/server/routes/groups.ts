@@ -29,7 +29,7 @@ const membersDenied: Problem = {
 const settingsUnread = (source: string): Problem => ({ source, code: 'assumed', message: 'the settings of the group could not be read' });
 const withoutRetries = (subscriptions: readonly MemberSubscription[]) => subscriptions.filter(({ topic }) => !isRetryTopic(topic));
 
-/** Such a group only stores the states of dead letters. Release 0.2.0 made a second one for resends with a filter. */
+/** Such a group only stores the states of dead letters. A broker may also have one with the suffix `_filtered`, which holds the offset of filtered resends. */
 function isResendProgress({ group, topics }: GroupLag, groups: ReadonlyMap<string, unknown>): boolean {
   const owner = /^(.+)_redrive(?:_filtered)?$/.exec(group)?.[1];
   return owner !== undefined && (topics.length === 0 ? groups.has(owner) : topics.some(({ topic }) => topic === dlqTopic(owner)));

@@ -1,6 +1,6 @@
 import { bool, int, INT32_MAX, MIB, text, clampedTo } from '../../base/index.js';
 
-// Release 0.1.0 ignored these keys, so a number outside its range is corrected, not refused.
+// Apache accepts any number for these keys, and a single broker does not use them. A number outside its range is therefore corrected, not refused.
 const ms = { unit: 'ms', correct: clampedTo(1, INT32_MAX) } as const;
 const bytes = { unit: 'bytes', correct: clampedTo(1) } as const;
 /** Apache's slaves read a frame into a buffer of 4 MiB, with a header of up to 36 bytes. */

@@ -58,7 +58,7 @@ export const frozen = (snapshot: OffsetSnapshot): OffsetSnapshot => ({
 });
 
 /**
- * Sets the offset of each row to the floor that is safe for a log which ends at `logEnd`. Slaves of Apache and of release 0.2.0 take the offsets
+ * Sets the offset of each row to the floor that is safe for a log which ends at `logEnd`. Apache's slaves take the offsets
  * whatever their log has. Ours take the rows, which stay as they are.
  */
 export function withFloorsWithin(snapshot: OffsetSnapshot, logEnd: number | undefined): OffsetSnapshot {

@@ -79,7 +79,7 @@ export class RetryCopies {
     const { group, targetTopic, kind, count } = failure;
     const isDeadLetter = kind === 'dead letter';
     const popped = poppedTopicOf({ group, topic: message.topic });
-    // Slaves of Apache and of release 0.2.0 take an offset whether or not they have the copy. An elected master waits by itself.
+    // Apache's slaves take an offset whether or not they have the copy. An elected master waits by itself.
     const waitForStore = store.role === 'sync-master';
     const place = { topic: targetTopic, queueId: 0, reconsumeTimes: message.reconsumeTimes + count, waitForStore };
     // Without the redirects: a message that came through the timer must not wait there again.

@@ -14,7 +14,7 @@ const STARTS_MAX = 32;
 
 /**
  * What name servers recognize the store of a master with a fixed role by. A copy has the same id, so the store also lists its starts: once the
- * original and the copy have run separately, each lacks a start of the other. The id never changes, because name servers of 0.10.0 compare only that.
+ * original and the copy have run separately, each lacks a start of the other. The id never changes.
  * A file that cannot be written is logged, because a broker with a full disk must still start.
  */
 export class StoreIdentity {

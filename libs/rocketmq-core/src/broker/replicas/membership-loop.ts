@@ -252,4 +252,4 @@ const vacancyOf = ({ set: { syncStateSet } }: SetView): string =>
 const incompletenessOf = ({ isMarkedIncomplete }: BootFile): string =>
   (isMarkedIncomplete ? 'store files were damaged' : 'the machine stopped before the commit log was flushed') +
   ', so the broker is waiting for a master to restore its data. If the replica set has no master, ' +
-  'start all replicas, and the one with the longest log will be elected. If a replica is permanently lost, or if the controllers are Apache controllers or run an older release, choose a master with mqadmin electMaster';
+  'start all replicas, and the one with the longest log will be elected. If a replica is permanently lost, or if the controllers are Apache controllers, choose a master with mqadmin electMaster';

@@ -3,7 +3,7 @@ import type { RemotingClient } from '../../remoting/index.js';
 import type { Clock } from '../../runtime/index.js';
 import type { SetMember } from './controller-client.js';
 
-/** What another replica says about itself. Those of Apache and of earlier releases count as healthy, and do not give their time. */
+/** What another replica says about itself. Apache's replicas count as healthy, and do not give their time. */
 export interface Peer extends SetMember {
   readonly isSuspect: boolean;
   readonly isDamaged: boolean;

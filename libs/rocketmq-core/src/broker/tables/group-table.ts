@@ -202,7 +202,7 @@ export class GroupTable {
  */
 export function changedGroup(wanted: SubscriptionGroupConfig, groups: GroupTable): SubscriptionGroupConfig {
   const current = groups.find(wanted.groupName);
-  // The rules for new names are stricter: a group of an older release keeps its name.
+  // The rules for new names are stricter. A stored group keeps its name, because Apache before 5.4 allows longer ones.
   const problem = current === undefined ? newGroupProblem(wanted.groupName) : groupProblem(wanted.groupName);
   if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
   if (wanted.retryQueueNums < 0 || wanted.retryQueueNums > ConfigLimit.RETRY_QUEUES) {

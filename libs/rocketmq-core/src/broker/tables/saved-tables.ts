@@ -113,7 +113,7 @@ export class SavedTables {
     return this.offsets.snapshotWithRows(this.options.copiesEnd());
   }
 
-  /** Stores of Apache and of release 0.1.0 may have attributes that are refused today. */
+  /** A store, such as one of Apache's, may contain attributes that this broker would refuse in a request. */
   private warnOfIgnored(
     what: 'topics' | 'groups',
     known: AttributeTable,

@@ -27,10 +27,7 @@ export class BackupSource {
     const ask = () => this.call.broker(this.address, BeginBackup, { allowStale }, { timeoutMs: TIMEOUT_MS, ...limits });
     const answer = await unlessRefusedWith(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, this.withRetries(ask, isInterrupted, limits));
     if (answer !== undefined) return BackupManifest.decode(answer.body);
-    throw new OperationFailed(
-      'refused',
-      `${this.address} does not support backups: it is either an Apache broker or a nest-rocketmq broker older than 0.3.0`,
-    );
+    throw new OperationFailed('refused', `${this.address} does not support backups, because it is not a nest-rocketmq broker`);
   }
 
   /** The next bytes of a table, or without `table` of the log. */

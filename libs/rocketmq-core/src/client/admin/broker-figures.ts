@@ -1,6 +1,6 @@
 /** The main rows of `mqadmin brokerStatus` as numbers. Times are milliseconds since the epoch. */
 export interface BrokerFigures {
-  /** For example `V5_5_0` or `rocketmq-core-0.3.0`. */
+  /** For example `V5_5_0` or `rocketmq-core-1.2.3`. */
   readonly version: string;
   readonly bootTimestamp: number;
   /** Messages stored per second, over the last ten seconds. */
@@ -25,7 +25,7 @@ export interface BrokerFigures {
   readonly dispatchBehindBytes: number;
   /** Undefined while the store is empty. */
   readonly earliestMessageAt: number | undefined;
-  /** Set while the broker accepts no messages: the cause, followed by the remedy. Apache's brokers and those before 0.11.0 do not report it. */
+  /** Set while the broker accepts no messages: the cause, followed by the remedy. Apache's brokers do not report it. */
   readonly refusal?: string;
   /** Every row as the broker sent it. */
   readonly all: ReadonlyMap<string, string>;

@@ -9,7 +9,7 @@ import {
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 
 /**
- * Commits an offset on behalf of a group. Apache's broker and ours before 0.9.0 ignore a commit while a reset is pending, so the queue is then reset again.
+ * Commits an offset on behalf of a group. Apache's broker ignores a commit while a reset is pending, so the queue is then reset again.
  * @throws CallRefused, OperationFailed
  */
 export async function setOffset(

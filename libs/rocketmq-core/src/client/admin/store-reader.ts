@@ -184,7 +184,7 @@ export class StoreReader {
   }
 }
 
-/** For Apache's brokers and our older ones, which do not say when they leave out matches. */
+/** For Apache's brokers, which do not say when they leave out matches. */
 function looksFull(records: readonly MessageExt[], { maxNum = 0 }: IndexQuery): boolean {
   const sizes = records.map(({ storeSize }) => storeSize);
   return records.length >= Math.min(maxNum, INDEX_COUNT_MAX) || sumOf(sizes, (size) => size) + Math.max(0, ...sizes) > INDEX_BYTES_MAX;

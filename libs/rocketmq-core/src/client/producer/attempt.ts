@@ -44,7 +44,7 @@ export function mayHaveStored(attempt: Attempt, { reply }: Payload): boolean {
 export const hasWrongRoute = (attempt: Attempt): boolean =>
   attempt.kind === 'refused' && attempt.remark?.startsWith(WRONG_BROKER_REMARK) === true;
 
-/** As Java: AbstractSendMessageProcessor.msgCheck. The code is INVALID_PARAMETER or, in older releases, SYSTEM_ERROR, and both have other causes too. */
+/** As Java: AbstractSendMessageProcessor.msgCheck. The code is INVALID_PARAMETER or, in older versions of Apache, SYSTEM_ERROR, and both have other causes too. */
 export const isQueueGone = (attempt: Attempt): boolean =>
   attempt.kind === 'refused' && /queueId\[\d+\] is illegal/.test(attempt.remark ?? '');
 

@@ -2,7 +2,7 @@
 export interface LogEnd {
   readonly epoch: number;
   readonly maxOffset: number;
-  /** Apache and releases up to 0.8.0 do not report it. */
+  /** Apache's brokers do not report it. */
   readonly minOffset?: number | undefined;
   /** Whether the messages just before `minOffset` would still be within their retention time. */
   readonly startsLate?: boolean | undefined;

@@ -11,7 +11,7 @@ export const MASTER_CLAIM = 'masterClaim';
 /** An ext field of the response that refuses a master because another one has its name. */
 export const NAME_TAKEN = 'nameTaken';
 
-/** An ext field of the response that accepts a master if the last one had another store. Version 0.9.0 sets it by the addresses instead. */
+/** An ext field of the response that accepts a master if the last one had another store. */
 export const NAME_REGAINED = 'nameRegained';
 
 /** A master has the term 0 until it is first accepted, so a newcomer never displaces a live one, whatever its clock says. */
@@ -28,9 +28,9 @@ export const MasterClaim = defineBody('MasterClaim', {
   /** The end of the commit log now, and when this process opened it. They are present together with `starts`. */
   logEnd: maybe(long),
   logEndAtStart: maybe(long),
-  /** The last starts of the store as a master, the latest first. Absent for elected masters, and for those before 0.11.0. */
+  /** The last starts of the store as a master, the latest first. Absent for elected masters, and if the broker could not read them. */
   starts: maybe(list(string)),
-  /** Empty for elected masters, and for those before 0.10.0. */
+  /** Empty for elected masters, and if the broker could not read or create its id. */
   storeId: always(string, ''),
   /** A master that succeeds another one gets a higher term from the name server. */
   term: always(long, 0),

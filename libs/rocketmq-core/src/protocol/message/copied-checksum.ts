@@ -20,7 +20,7 @@ const PROPERTIES_OF_COPIES = [
 /**
  * Whether the property checksum of a record may be that of an earlier record, so that a mismatch is no sign of damage.
  *
- * Without `enabledAppendPropCRC`, Apache's brokers and ours before 0.4.0 copy the checksum with the other properties when they store a message again.
+ * Without `enabledAppendPropCRC`, a broker may have copied the checksum with the other properties when it stored a message again, as Apache's does.
  * Such a copy has the property once, because it passes through a map. A broker with the setting appends the new checksum behind the copied one.
  */
 export function mayHaveCopiedChecksum({ topic, sysFlag, propertiesText }: CheckedRecord): boolean {

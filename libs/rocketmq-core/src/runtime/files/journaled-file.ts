@@ -86,7 +86,7 @@ export class JournaledFile<T> {
     this.options.changes();
     const hash = createHash('sha1');
     let size = 0;
-    // The digest covers the checksum too, because earlier releases compute it from the whole file.
+    // The digest covers the checksum too, because the header of a journal names the SHA-1 of the whole file.
     const pieces = this.options.addsChecksum === true ? withChecksum(piecesOf(text)) : piecesOf(text);
     const read = function* () {
       for (const piece of pieces) {

@@ -1,4 +1,4 @@
-// The last member of a JSON object is the CRC-32 of all bytes before it. Apache and earlier releases skip it. docs/formats/json-files.md
+// The last member of a JSON object is the CRC-32 of all bytes before it. Apache skips it. docs/formats/json-files.md
 import { crc32 } from 'node:zlib';
 
 /** The comma is on the same line, so that deleting this line leaves valid JSON. */

@@ -56,7 +56,7 @@ export class KeyHasher {
     const { UNIQ_KEY, KEYS, TAGS } = KnownProperty;
     const { topicHash } = this;
     const hashes: number[] = [];
-    // The root comes first, because recovery verifies the last entry of a record, and an older release does not know this hash.
+    // The root comes first, because recovery verifies the last entry of a record, and an index may have been written without roots.
     if (properties.has(KnownProperty.ROOT_ID))
       hashes.push(valueHash(javaHashOn(topicHash, marks.root, 0, marks.root.length), properties, KnownProperty.ROOT_ID));
     if (properties.has(UNIQ_KEY)) hashes.push(valueHash(topicHash, properties, UNIQ_KEY));

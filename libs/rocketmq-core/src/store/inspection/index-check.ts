@@ -79,7 +79,7 @@ export class IndexCheck {
       );
   }
 
-  // Releases before 5.4 do not index tags, and only our brokers from 0.6.0 on index roots.
+  // The entries for tags and roots are optional: Apache indexes tags only from 5.4 on, and never roots.
   private findMissing(record: InspectedRecord, wanted: ReadonlySet<number>, found: ReadonlySet<number>): void {
     const { topic, tags, physicalOffset } = record;
     const tagHash = tags === undefined || tags === '' ? undefined : indexHash(topic, tags, 'tag');

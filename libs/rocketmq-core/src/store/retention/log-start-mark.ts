@@ -21,7 +21,7 @@ const HOUR_MS = 3_600_000;
 export class LogStartMark {
   constructor(private readonly options: LogStartOptions) {}
 
-  /** Whether the log begins after the mark, and not because Apache or an earlier release, which ignore it, has deleted old messages. */
+  /** Whether the log begins after the mark, and not because a broker that ignores it, such as Apache's, has deleted old messages. */
   get isPassed(): boolean {
     const { log, clock, config } = this.options;
     if (!this.names().some((name) => Number(name.slice(PREFIX.length)) < log.minOffset)) return false;

@@ -34,7 +34,7 @@ export interface TimerCheckpoint {
 /** The state of the other files when a checkpoint was saved. In a copy of a running store, each file is from another moment. */
 export interface FileState {
   readonly usedSlots: number;
-  /** Releases up to 0.8.0 write 0 here and in `commitLogEnd`. */
+  /** A checkpoint that does not record them has 0 here and in `commitLogEnd`. */
   readonly wheelChecksum: number;
   readonly commitLogEnd: number;
 }

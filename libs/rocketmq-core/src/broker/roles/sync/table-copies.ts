@@ -10,7 +10,7 @@ export interface TableCopy {
   fetch(cause: 'round' | 'marker'): Promise<void>;
   /** Resolves when the fetched content is durable. */
   save(): Promise<void>;
-  /** False for a table that a master of another release may withhold. The slave then joins and follows without it. */
+  /** False for a table that the master may withhold, for example if it is an Apache broker. The slave then joins and follows without it. */
   readonly isNeededToJoin: boolean;
 }
 

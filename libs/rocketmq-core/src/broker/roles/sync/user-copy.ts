@@ -67,7 +67,7 @@ async function fetchAcls(call: Call): Promise<ReadonlyMap<string | undefined, Ac
 function withPassword(info: UserInfo, known: User | undefined, problems: Set<string>): Omit<User, 'policies'> | undefined {
   if (!info.password)
     problems.add(
-      'a master running release 0.2.0 sends passwords only over TLS: upgrade the master, set useTLS=true, or set the passwords on every broker',
+      'the master withholds the passwords: make the user in innerClientAuthenticationCredentials a super user there, or set the passwords on every broker',
     );
   const password = info.password || known?.password;
   try {

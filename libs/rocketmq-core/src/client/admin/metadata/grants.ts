@@ -6,7 +6,7 @@ const isAllowed = ({ decision }: { readonly decision?: string | undefined }) => 
 const entriesOf = (acl: AclInfo | undefined) => (acl?.policies ?? []).filter(isCustom).flatMap(({ entries = [] }) => entries);
 
 /**
- * A cluster plan lists what one application needs, whereas an export describes all that a user may do. Released plans carry no mark, so a plan is
+ * A cluster plan lists what one application needs, whereas an export describes all that a user may do. The file of a plan carries no mark, so a plan is
  * recognised by its form: it names no broker, defines no user, and only allows.
  */
 export const isPlan = ({ brokerName, users, acls }: BrokerMetadata): boolean =>

@@ -50,7 +50,7 @@ const popUnsupported = (address: string) =>
   new CallRefused(PopMessage.name, address, {
     code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
     remark:
-      "this server does not support load balancing by message (POP). Connect directly, not through Apache's proxy, to a nest-rocketmq broker newer than 0.2.0 " +
+      "this server does not support load balancing by message (POP). Connect directly, not through Apache's proxy, to a nest-rocketmq broker " +
       "or to Apache RocketMQ 5.1.3 or later, or use a push consumer with loadBalancing 'queue'",
   });
 

@@ -116,7 +116,7 @@ async function timerCount(
 ): Promise<number> {
   const reported = sumOf(['timerOffsetBehind', 'timerCongestNum'], (name) => Math.max(0, Number(info.get(name) ?? 0)));
   if (reported > 0) return reported;
-  // Apache and the releases before 0.9 do not report their slots.
+  // Apache's brokers do not report their slots.
   const usedSlots = info.get('timerUsedSlots');
   const mayHaveRecalls =
     usedSlots === undefined ? (await cluster.settings(address, limits)).get('recallMessageEnable') === 'true' : usedSlots !== '0';
