@@ -111,10 +111,9 @@ describe('receivedMessage', () => {
     ['a clone with its prototype', (message) => Object.assign(Object.create(Reflect.getPrototypeOf(message)) as object, message)],
     ['itself, frozen', (message) => Object.freeze(message)],
   ])('has exactly its fields in %s', (_, copy) => {
-    const make = () =>
-      receive({ body: 'text', properties: { TAGS: 'a', KEYS: 'k1 k2' } }) as ReceivedMessage & { toJSON(): ReceivedMessage };
+    const make = () => receive({ body: 'text', properties: { TAGS: 'a', KEYS: 'k1 k2' } });
     const received = make();
-    expect(copy(received)).toEqual(make().toJSON());
+    expect(copy(received)).toEqual({ ...make() });
     expect(attemptOf(copy(received))).toBe(1);
     expect(Object.keys(received)).toHaveLength(19);
     expect([received.tags, JSON.stringify(received)]).toEqual(['a', JSON.stringify(make())]);

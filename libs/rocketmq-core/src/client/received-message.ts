@@ -165,11 +165,6 @@ class Received implements ReceivedMessage {
   get [ownAttempt](): number | undefined {
     return #attempt in this ? this.#attempt : undefined;
   }
-
-  /** The way to a plain object that releases 0.1.0 and 0.2.0 documented. */
-  toJSON(): ReceivedMessage {
-    return { ...this };
-  }
 }
 
 function originOf(message: MessageExt): Pick<ReceivedMessage, 'bornHost' | 'storeHost' | 'offsetMessageId'> {

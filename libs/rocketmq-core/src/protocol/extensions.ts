@@ -6,8 +6,8 @@ export const FORWARD_FIELD = 'forwardStep';
 export type ForwardStep = 'deliver' | 'cancel';
 
 /**
- * As a field of a forwarded request, it asks the member to respond at once, because the sender pauses between its requests. As a property of a
- * consumer's running info, it says that the member does so. Requests share a listener call only if the field has the same value.
+ * A field of every forwarded request. Requests share a listener call only if it has the same value. As a property of a consumer's running info, it
+ * says that the member responds to such a request at once, and reports the state of the delivery when it is asked again.
  */
 export const FORWARD_POLLING = 'forwardPolling';
 

@@ -24,7 +24,7 @@ export const trackCallRequests = {
       case 'begin':
         return { code, header: openCalls.begin(report) };
       case 'begin-alone':
-        return { code, header: openCalls.beginIsolated(report, header.crashesMax) };
+        return { code, header: openCalls.beginIsolated(report, need(header, 'crashesMax')) };
       case 'begin-last':
         return { code, header: openCalls.beginLastAttempt(report) };
       case 'end':

@@ -84,7 +84,9 @@ export function adminPushes(consumerOf: (group: string) => AdministeredConsumer 
         const messageId = ext.get(UNBLOCK_FIELD);
         if (messageId !== undefined) return unblock(consumer, { brokerName, physicalOffset: message.physicalOffset, messageId });
         const step = (['deliver', 'cancel'] as const).find((one) => one === ext.get(FORWARD_FIELD));
-        const forwarded = step === undefined ? undefined : consumer.consumeForwarded?.(message, brokerName, step, ext.get(FORWARD_POLLING));
+        const pollingId = ext.get(FORWARD_POLLING);
+        const isForwarded = step !== undefined && pollingId !== undefined;
+        const forwarded = isForwarded ? consumer.consumeForwarded?.(message, brokerName, step, pollingId) : undefined;
         const result = await (forwarded ?? consumer.consumeDirectly(message, brokerName));
         return { code: ResponseCode.SUCCESS, body: encodeConsumeMessageDirectlyResult(result) };
       },

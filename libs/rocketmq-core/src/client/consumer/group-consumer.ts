@@ -23,8 +23,8 @@ export interface AdministeredConsumer {
   /** @internal */
   unblock?(copy: StoredCopy): Promise<UnblockResult>;
   /** @internal */
-  consumeForwarded?(message: MessageExt, brokerName: string, step: ForwardStep, pollingId?: string): Promise<ConsumeMessageDirectlyResult>;
-  consumeDirectly(message: MessageExt, brokerName: string, step?: ForwardStep, isPolled?: boolean): Promise<ConsumeMessageDirectlyResult>;
+  consumeForwarded?(message: MessageExt, brokerName: string, step: ForwardStep, pollingId: string): Promise<ConsumeMessageDirectlyResult>;
+  consumeDirectly(message: MessageExt, brokerName: string): Promise<ConsumeMessageDirectlyResult>;
 }
 
 /** A consumer of any kind, as its client uses it. */

@@ -354,16 +354,15 @@ export class PushConsumer implements GroupConsumer {
     });
   }
 
-  /** Calls the listener with one message that an administrator chose, or with `step` one that another member forwards. Moves no offset. */
-  consumeDirectly(message: MessageExt, brokerName: string, step?: ForwardStep, isPolled = false): Promise<ConsumeMessageDirectlyResult> {
-    if (step !== undefined) return this.consumeForwarded(message, brokerName, step, isPolled ? 'true' : undefined);
+  /** Calls the listener with one message that an administrator chose. Moves no offset. */
+  consumeDirectly(message: MessageExt, brokerName: string): Promise<ConsumeMessageDirectlyResult> {
     const { settings, clock, logger } = this.parts;
     const { group, listener, orderly, consumeTimeoutMs } = settings;
     return detached(() => deliverDirectly(message, brokerName, { group, listener, ordered: orderly, consumeTimeoutMs, clock, logger }));
   }
 
   /** Serves a request of another member for a message that it forwards. @internal */
-  consumeForwarded(message: MessageExt, brokerName: string, step: ForwardStep, pollingId?: string): Promise<ConsumeMessageDirectlyResult> {
+  consumeForwarded(message: MessageExt, brokerName: string, step: ForwardStep, pollingId: string): Promise<ConsumeMessageDirectlyResult> {
     return detached(() => this.forwarded.serve(message, brokerName, step, pollingId));
   }
 
