@@ -32,7 +32,7 @@ export function needsOf(rule: AccessRule, header: Header, body: Buffer | undefin
 }
 
 function needsInHeader({ actions, fields, mayNamePopRetry }: AccessRule, header: Header): Need[] {
-  const topicOf = (name: string) => (mayNamePopRetry === true ? (topicOfPopRetry(String(header.consumerGroup), name) ?? name) : name);
+  const topicOf = (name: string) => (mayNamePopRetry ? (topicOfPopRetry(String(header.consumerGroup), name) ?? name) : name);
   const needs: Need[] = [];
   for (const { name, mark, optional } of fields) {
     const value = (optional ? header[name] : need(header, name)) as string | undefined;

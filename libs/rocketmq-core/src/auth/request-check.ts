@@ -45,7 +45,7 @@ export class RequestCheck {
     if (accessRule === undefined) throw new RequestRejected(ResponseCode.NO_PERMISSION, `no access rule is defined for ${command.name}`);
     const needs = needsOf(accessRule, header, body, this.cluster);
     const mayConsume = (need: Need) => this.passes(request.user, code, { ...need, actions: ['Sub'] }, peer.remote.ip);
-    if (accessRule.isOpenToConsumers === true && needs.every(mayConsume)) return;
+    if (accessRule.isOpenToConsumers && needs.every(mayConsume)) return;
     this.control.authorize(request.user, code, code === RequestCode.QUERY_MESSAGE ? needs.map(needOfQuery) : needs, peer.remote.ip);
   }
 

@@ -36,8 +36,8 @@ export interface AccessRule {
   readonly fields: readonly ResourceField[];
   readonly inBody: AccessOptions['inBody'];
   readonly mayNameNone: boolean;
-  readonly mayNamePopRetry?: boolean;
-  readonly isOpenToConsumers?: boolean;
+  readonly mayNamePopRetry: boolean;
+  readonly isOpenToConsumers: boolean;
 }
 
 interface ResourceField {

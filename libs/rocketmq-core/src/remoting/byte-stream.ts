@@ -15,7 +15,7 @@ export interface ByteStream {
   readonly remote: HostAddress;
   readonly local: HostAddress;
   /** Whether the bytes travel by TLS. Known from the first received byte on. */
-  readonly isEncrypted?: boolean;
+  readonly isEncrypted: boolean;
   /** Written bytes that the operating system has not accepted yet. */
   readonly pendingSize: number;
   attach(listener: StreamListener): void;

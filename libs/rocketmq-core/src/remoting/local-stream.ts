@@ -3,6 +3,7 @@ import type { ByteStream, StreamListener } from './byte-stream.js';
 
 /** One end of a connection within this process. Bytes arrive in a microtask, so a listener is never called from within a write. */
 class LocalStream implements ByteStream {
+  readonly isEncrypted = false;
   other: LocalStream;
   pendingSize = 0;
   private listener: StreamListener | undefined;

@@ -58,7 +58,7 @@ export interface Peer {
   readonly remote: HostAddress;
   readonly local: HostAddress;
   /** Whether the connection uses TLS. */
-  readonly isEncrypted?: boolean;
+  readonly isEncrypted: boolean;
   readonly closed: boolean;
   /** Whether an answer has just found no room, so that preparing another large one would be wasted. */
   readonly isCongested?: boolean;

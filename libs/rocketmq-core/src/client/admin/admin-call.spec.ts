@@ -29,7 +29,10 @@ function adminOf(states: Record<string, State>, first: string) {
   const addresses = Object.keys(states);
   const random = Object.assign(new SeededRandom(1), { below: () => addresses.indexOf(first) });
   const nameServers = new NameServers({ source: { kind: 'fixed', addresses }, client: { invoke }, clock, logger: silentLogger, random });
-  return { call: new AdminCall({ calls: { ask: invoke }, nameServers, clock }), waitsMs };
+  return {
+    call: new AdminCall({ calls: { ask: invoke, pull: () => Promise.reject(new Error('unexpected pull')) }, nameServers, clock }),
+    waitsMs,
+  };
 }
 
 describe.each(['one:1', 'two:1'])('an admin client that begins with the name server %s', (first) => {

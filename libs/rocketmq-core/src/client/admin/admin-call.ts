@@ -35,8 +35,7 @@ export interface AdminCallLimits {
 export type AdminTarget = { readonly address: string } | { readonly brokerName: string } | { readonly cluster: string } | 'all';
 
 export interface AdminParts {
-  /** Only the methods that read queues need `pull`. */
-  readonly calls: Pick<BrokerCalls, 'ask'> | Pick<BrokerCalls, 'ask' | 'pull'>;
+  readonly calls: Pick<BrokerCalls, 'ask' | 'pull'>;
   readonly nameServers: Pick<NameServers, 'invoke' | 'addresses'> & {
     /** @internal */
     readonly invokeOthers?: NameServers['invokeOthers'];
@@ -104,10 +103,7 @@ export class AdminCall {
     place: Omit<QueuePlace, 'group'> & { readonly group?: string | undefined },
     limits: AdminCallLimits,
   ): Promise<QueuePage> {
-    const { calls } = this.parts;
-    if (!('pull' in calls))
-      throw new OperationFailed('refused', 'this admin client cannot pull messages: create it with ClientInstance.admin');
-    return readQueue(calls, address, { ...place, group: place.group ?? TOOLS_GROUP }, withTimeout(limits));
+    return readQueue(this.parts.calls, address, { ...place, group: place.group ?? TOOLS_GROUP }, withTimeout(limits));
   }
 
   /** Returns every response code. @throws OperationFailed */

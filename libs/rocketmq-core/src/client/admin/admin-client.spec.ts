@@ -7,10 +7,12 @@ import {
   ResumeCheckHalfMessage,
   TopicConfig,
 } from '../../protocol/index.js';
-import type { NameServers } from '../../remoting/index.js';
 import { CallRefused } from '../errors.js';
-import type { BrokerCalls } from '../instance/calls.js';
 import { AdminClient } from './admin-client.js';
+
+/** These tests only ask brokers at given addresses, so the other parts are left out. */
+const adminWith = (ask: unknown, clock = new FakeClock()) =>
+  new AdminClient({ calls: { ask }, clock } as unknown as ConstructorParameters<typeof AdminClient>[0]);
 
 describe('AdminClient', () => {
   it('looks a topic up in the whole table of a broker that cannot show a single one', async () => {
@@ -27,7 +29,7 @@ describe('AdminClient', () => {
       command.code === GetAllTopicConfig.code
         ? Promise.resolve({ code: 0, header: {}, body })
         : Promise.reject(new CallRefused(command.name, address, { code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED, remark: undefined }));
-    const admin = new AdminClient({ calls: { ask } as unknown as BrokerCalls, nameServers: {} as NameServers, clock: new FakeClock() });
+    const admin = adminWith(ask);
     expect((await admin.topics.config('T', 'h:1'))?.readQueueNums).toBe(3);
     expect(await admin.topics.config('U', 'h:1')).toBeUndefined();
   });
@@ -35,7 +37,7 @@ describe('AdminClient', () => {
   it('asks the broker in the id of a transaction to resume it, or a given one', async () => {
     const asked: [string, number][] = [];
     const ask = (address: string, command: { code: number }) => (asked.push([address, command.code]), Promise.resolve({ code: 0 }));
-    const admin = new AdminClient({ calls: { ask } as unknown as BrokerCalls, nameServers: {} as NameServers, clock: new FakeClock() });
+    const admin = adminWith(ask);
     await admin.transactions.resumeCheck('T', '7F00000100002A9F0000000000000000');
     await admin.transactions.resumeCheck('T', '7F00000100002A9F0000000000000000', { address: 'h:1' });
     expect(asked).toEqual(['127.0.0.1:10911', 'h:1'].map((address) => [address, ResumeCheckHalfMessage.code]));
@@ -53,7 +55,7 @@ describe('AdminClient', () => {
       ++asked > failures
         ? Promise.resolve({ code: 0, body: encodeKVTable({ table: new Map([['brokerVersionDesc', 'V5']]) }) })
         : Promise.reject(new CallRefused(command.name, address, { code, remark: undefined }));
-    const admin = new AdminClient({ calls: { ask } as unknown as BrokerCalls, nameServers: {} as NameServers, clock });
+    const admin = adminWith(ask, clock);
     const reported = admin.cluster.runtimeInfo('h:1').then(
       (info) => info.get('brokerVersionDesc'),
       (error: unknown) => String(error),

@@ -57,7 +57,7 @@ describe('a server with TLS', () => {
   async function serve(given: Partial<TlsSettings> = {}): Promise<number> {
     const tls = newTls({ ...withCertificate(local), ...given });
     const echo: Handler<typeof Echo> = ({ body, peer }) => {
-      encrypted.push(peer.isEncrypted === true);
+      encrypted.push(peer.isEncrypted);
       return { code: ResponseCode.SUCCESS, body: body && [body] };
     };
     const routes = [route(Echo, echo, 'default')];

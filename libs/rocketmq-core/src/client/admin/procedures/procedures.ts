@@ -1,4 +1,3 @@
-import { OperationFailed } from '../../../base/index.js';
 import { parseSwitches } from '../../config/ranges.js';
 import type { AdminCallLimits } from '../admin-call.js';
 import type { KeyMove, QueueChange } from '../queue-change.js';
@@ -24,14 +23,14 @@ const SWITCHES = ['dryRun', 'moveKeys', 'leaveTimers', 'leaveTransactions', 'lea
 export class Procedures {
   constructor(
     private readonly parts: ProcedureParts,
-    private readonly createTools?: () => BrokerTools | undefined,
+    private readonly tools: () => BrokerTools,
   ) {}
 
   /**
    * Removes queues from a topic without losing messages. Keys move to other queues: the order of a key holds only among messages that are sent later.
    */
   shrink(topic: string, options: ShrinkOptions): Promise<void> {
-    return shrink({ ...this.parts, delayedCount: this.createTools?.()?.delayedCount }, topic, options);
+    return shrink({ ...this.parts, delayedCount: this.tools().delayedCount }, topic, options);
   }
 
   /** Doubles the queues of a topic while it is in use, and keeps the order of every key. A topic on several brokers must be idle. */
@@ -61,14 +60,7 @@ export class Procedures {
 
   /** Finds the ordered topics whose sharding keys these changes would move. @internal */
   async keyMoves(changes: readonly QueueChange[], limits: AdminCallLimits = {}): Promise<readonly KeyMove[]> {
-    const tools = this.createTools?.();
-    const inCluster = changes.map((change) => ({ ...change, topic: this.parts.nameInCluster?.(change.topic) ?? change.topic }));
-    return tools === undefined ? [] : keyMoves(tools, inCluster, limits);
-  }
-
-  private tools(): BrokerTools {
-    const tools = this.createTools?.();
-    if (tools !== undefined) return tools;
-    throw new OperationFailed('refused', 'this admin client cannot read dead letters: create it with ClientInstance.admin');
+    const inCluster = changes.map((change) => ({ ...change, topic: this.parts.nameInCluster(change.topic) }));
+    return keyMoves(this.tools(), inCluster, limits);
   }
 }

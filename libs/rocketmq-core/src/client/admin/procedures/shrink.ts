@@ -9,7 +9,7 @@ import { laggingGroups } from './lagging-groups.js';
 import type { ProcedureParts } from './procedure-parts.js';
 import { type ProcedureOptions, ProcedureWait } from './waiting.js';
 
-type ShrinkParts = ProcedureParts & { readonly delayedCount: DelayedCount | undefined };
+type ShrinkParts = ProcedureParts & { readonly delayedCount: DelayedCount };
 
 export interface ShrinkOptions extends ProcedureOptions {
   /** Number of queues that remain on each broker, at least 1. */
@@ -49,12 +49,12 @@ async function delayedInSurplus(
   { address, topic, queues }: { address: string; topic: string; queues: number },
   limits: AdminCallLimits,
 ): Promise<string[]> {
-  const name = nameInCluster?.(topic) ?? topic;
+  const name = nameInCluster(topic);
   const matches = (message: ReceivedMessage) =>
     destinationOf(message) === name && Number(message.properties.get(PropertyName.REAL_QID)) >= queues;
   try {
     if ((await cluster.runtimeInfo(address, limits)).get('brokerVersionDesc')?.startsWith('rocketmq-core') === true) return [];
-    const count = (await delayedCount?.at(address, { ...limits, withLevels: true, matches })) ?? 0;
+    const count = await delayedCount.at(address, { ...limits, withLevels: true, matches });
     return count > 0 ? [`${address} to deliver its delayed messages for the queues that are being removed (${count} left)`] : [];
   } catch (error) {
     // The permissions on a topic and its groups are sufficient to shrink it.

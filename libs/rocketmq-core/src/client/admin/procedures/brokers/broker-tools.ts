@@ -27,9 +27,9 @@ interface LetterAccess {
 
 export interface WholeBrokerParts {
   /** @internal */
-  readonly remoting?: RemotingClient;
+  readonly remoting: RemotingClient;
   /** @internal */
-  readonly deadLetters?: () => LetterAccess;
+  readonly deadLetters: () => LetterAccess;
 }
 
 /** The parts of the admin client for procedures on a whole broker. Their requests to brokers ignore the namespace of the client. */
@@ -51,9 +51,8 @@ export interface Master extends BrokerAddress {
   readonly isOpen: boolean;
 }
 
-export function brokerTools(parts: AdminParts & WholeBrokerParts, admin: BrokerTools['admin']): BrokerTools | undefined {
+export function brokerTools(parts: AdminParts & WholeBrokerParts, admin: BrokerTools['admin']): BrokerTools {
   const { remoting, deadLetters, nameServers, clock, absences } = parts;
-  if (remoting === undefined || deadLetters === undefined) return undefined;
   const call = new AdminCall({ calls: new BrokerCalls(remoting), nameServers, clock, absences });
   const topics = new TopicAdmin(call);
   const store = new StoreReader(call);
