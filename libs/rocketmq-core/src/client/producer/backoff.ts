@@ -1,26 +1,16 @@
-import { sleep, within, type Clock, type Random } from '../../runtime/index.js';
-import type { ProducerSettings } from '../config/producer-options.js';
+import { sleep, within, type Random } from '../../runtime/index.js';
 import { asOperationFailed } from './attempt.js';
-import { BrokerWaits } from './broker-waits.js';
+import { BrokerWaits, type WaitParts } from './broker-waits.js';
 import type { SendProgress } from './send-progress.js';
-import type { SendQueue } from './send-queue.js';
 import { type KeyedSend, KeyOrder, throttlePauseMs } from './throttling.js';
-
-interface BackoffParts {
-  readonly settings: Pick<ProducerSettings, 'sendMsgTimeoutMs'>;
-  /** @internal */
-  readonly sendQueue?: Pick<SendQueue, 'park' | 'unpark'> | undefined;
-  readonly clock: Clock;
-  readonly random: Random;
-}
 
 /** Makes a producer's sends wait between their attempts while a broker is throttling or away, and keeps those of one key in order. */
 export class Backoff {
   private readonly keyOrder = new KeyOrder();
   private readonly waits: BrokerWaits;
 
-  constructor(private readonly parts: BackoffParts) {
-    this.waits = new BrokerWaits(parts.clock);
+  constructor(private readonly parts: WaitParts & { readonly random: Random }) {
+    this.waits = new BrokerWaits(parts);
   }
 
   /** @returns the place of the send among those of its key, if it has a key */
@@ -31,8 +21,7 @@ export class Backoff {
 
   end(progress: SendProgress, keyed: KeyedSend | undefined): void {
     keyed?.end(progress.possibleCopies > 0);
-    this.waits.leave(progress, progress.hasSucceeded);
-    if (progress.parked !== undefined) this.parts.sendQueue?.unpark(progress.parked);
+    this.waits.leave(progress);
   }
 
   endWaitsIn(timeoutMs: number): void {
@@ -45,41 +34,29 @@ export class Backoff {
    * @returns whether another attempt follows
    */
   async follows(progress: SendProgress, keyed: KeyedSend | undefined, destination?: string): Promise<boolean> {
-    if (destination !== undefined && !this.parks(progress)) return false;
+    if (destination !== undefined && !this.waits.parks(progress)) return false;
     const goesOn = await (keyed === undefined ? this.pauses(progress, destination) : this.pausesInOrder(progress, keyed, destination));
     if (!goesOn) return false;
-    progress.pauses += 1;
     // A later send that got through before the connection was lost has shared it with this one. Our broker has then stored this one first, and
     // Apache's keeps no order among the requests that it handles together.
     const sharedConnection = destination !== undefined && progress.wasCutOff;
-    progress.isOvertaken = keyed?.isOvertaken === true && !sharedConnection;
-    return !progress.isOvertaken;
+    const isOvertaken = keyed?.isOvertaken === true && !sharedConnection;
+    progress.notePause(isOvertaken);
+    return !isOvertaken;
   }
 
   /** Waits until the earlier sends of the key have ended. @returns whether the send continues */
   async awaitsTurn(progress: SendProgress, keyed: KeyedSend): Promise<boolean> {
     const { clock } = this.parts;
-    if (!keyed.isOldest && !this.parks(progress)) return false;
+    if (!keyed.isOldest && !this.waits.parks(progress)) return false;
     const what = 'waiting for an earlier send with the same sharding key';
     try {
       await within(keyed.awaitTurn(), { clock, timeoutMs: progress.lastStartMs - clock.monotonic(), signal: progress.signal, what });
-      return this.resumes(progress);
+      return this.waits.resumes(progress);
     } catch (error) {
-      progress.hasWaited = true;
-      // After a timeout the last attempt names the cause better.
-      if (progress.attempts === 0 || progress.signal?.aborted === true) progress.interrupt(asOperationFailed(error));
+      progress.noteMissedTurn(asOperationFailed(error));
       return false;
     }
-  }
-
-  /** Lets other sends use the room of one that may wait for as long as `waitForBrokerMs`. @returns whether the send continues */
-  private parks(progress: SendProgress): boolean {
-    if (progress.waitEndMs === undefined || progress.parked !== undefined) return true;
-    const room = progress.hints.room ?? { count: 1, bytes: progress.payload.body.length };
-    const refusal = this.parts.sendQueue?.park(room);
-    if (refusal === undefined) progress.parked = room;
-    else progress.interrupt(refusal);
-    return refusal === undefined;
   }
 
   private async pausesInOrder(progress: SendProgress, keyed: KeyedSend, destination: string | undefined): Promise<boolean> {
@@ -103,17 +80,6 @@ export class Backoff {
       progress.interrupt(asOperationFailed(error));
       return false;
     }
-    return this.resumes(progress);
-  }
-
-  /** Whether a send continues after a wait. */
-  private resumes(progress: SendProgress): boolean {
-    if (progress.waitEndMs === undefined) return true;
-    const { clock, settings } = this.parts;
-    progress.hasWaited = true;
-    progress.renew(clock.monotonic(), settings.sendMsgTimeoutMs);
-    const interruption = this.waits.interruption(progress);
-    if (interruption !== undefined) progress.interrupt(interruption);
-    return interruption === undefined;
+    return this.waits.resumes(progress);
   }
 }

@@ -56,13 +56,10 @@ export class SendProgress {
   hasWaited = false;
   /** Whether the name servers know no broker for the topic, which they also do just after a restart. */
   lacksRoute = false;
-  /** Whether the send has given up because a later one with its key got through. */
-  isOvertaken = false;
   /** Whether a connection was lost while a request of the send was on it. */
   wasCutOff = false;
-  probes: string | undefined;
-  /** What the send has parked in the send queue. @internal */
-  parked: Room | undefined;
+  /** Whether the send has given up because a later one with its key got through. */
+  private isOvertaken = false;
   private unanswered = 0;
   private last: Attempt | undefined;
   private stored: Stored | undefined;
@@ -106,18 +103,28 @@ export class SendProgress {
 
   /** Whether an attempt may begin. Under `waitForBrokerMs`, neither a silent broker nor a busy event loop uses up the time of the send. */
   hasTimeAt(nowMs: number, timeoutMs: number): boolean {
-    if (nowMs >= this.deadlineMs && nowMs < (this.waitEndMs ?? -Infinity)) {
-      this.hasWaited = true;
-      this.renew(nowMs, timeoutMs);
-    }
+    if (nowMs >= this.deadlineMs && nowMs < (this.waitEndMs ?? -Infinity)) this.noteWait(nowMs, timeoutMs);
     return nowMs < this.deadlineMs;
   }
 
   /** Gives the attempt after a wait its own time. That time doubles with each unanswered request, because a slow broker stores every one of them. */
-  renew(nowMs: number, timeoutMs: number): void {
+  noteWait(nowMs: number, timeoutMs: number): void {
+    this.hasWaited = true;
     if (this.waitEndMs === undefined || this.hints.isTimeoutFinal === true) return;
     const endMs = Math.min(nowMs + timeoutMs * 2 ** this.unanswered, Math.max(this.waitEndMs, nowMs + timeoutMs));
     this.deadlineMs = Math.max(this.deadlineMs, endMs);
+  }
+
+  /** The attempt before a pause does not count. */
+  notePause(isOvertaken: boolean): void {
+    this.pauses += 1;
+    this.isOvertaken = isOvertaken;
+  }
+
+  /** The wait for the earlier sends of the key has ended without success. After a timeout, the last attempt names the cause better. */
+  noteMissedTurn(error: OperationFailed): void {
+    this.hasWaited = true;
+    if (this.attempts === 0 || this.signal?.aborted === true) this.interrupt(error);
   }
 
   interrupt(error: OperationFailed): void {
