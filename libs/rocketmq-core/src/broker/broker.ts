@@ -27,7 +27,6 @@ import {
 } from '../runtime/index.js';
 import { refuseIncomplete } from './backup/new-folder.js';
 import { idleLoop } from './clients/idle-loop.js';
-import { SavedParties } from './clients/saved-parties.js';
 import { brokerConfigOf, isMaster, type BrokerConfig } from './config/broker-config.js';
 import { addressOf, advertisedIp, resolvedHost, vipPortOf, type AdvertisedHost } from './config/listen-address.js';
 import { settingsProblem } from './config/settings-problem.js';
@@ -332,9 +331,8 @@ export class Broker {
     const { config, store, held, stats, rates, producers, consumers, locks } = parts;
     const { clock, logger } = parts.runtime;
     const sampling = sampleLoop({ clock, logger, totals: () => store.figures(), rates, stats });
-    const { notifier, filtering } = parts;
+    const { notifier, filtering, savedParties: members } = parts;
     const silence = idleLoop({ producers, consumers, notifier, locks, filters: filtering.filters, clock, logger, settings: config });
-    const members = new SavedParties({ ...parts.runtime, consumers, root: parts.root });
     const holding = holdLoop(held, clock, logger);
     return [
       { name: 'consumer group positions', start: () => this.takeOverPositions(), stop: () => undefined },

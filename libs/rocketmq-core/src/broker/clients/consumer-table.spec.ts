@@ -44,9 +44,8 @@ describe('ConsumerTable', () => {
     [['c1'], 0],
     [['c1', 'c2'], 1],
   ])('keeps a saved party of %j only while one of its members may still reconnect', (clientIds, partyCount) => {
-    const table = new ConsumerTable();
     const releases: (() => boolean)[] = [];
-    table.onPartyLost = (_, release) => releases.push(release);
+    const table = new ConsumerTable({ onPartyLost: (_, release) => releases.push(release) });
     table.expect('G', [on('T', 1, 'A')], clientIds);
     table.register({ member: member(1), data: group(on('T', 1, 'A')) });
     table.unregister('G', member(1).peer);

@@ -3,6 +3,7 @@ import type { Peer } from '../../remoting/index.js';
 import type { Member, Membership } from './producer-table.js';
 import { filterOf, type TagFilter } from '../filtering/tag-filter.js';
 import { SubscriptionParties, type Contradiction, type Party, type Release } from './subscription-parties.js';
+import { Vacancies } from './vacancies.js';
 
 interface Subscription {
   readonly data: SubscriptionData;
@@ -39,11 +40,17 @@ interface Group extends ConsumerGroup {
   fingerprint: number | undefined;
 }
 
-/** The members of a saved party that have not reconnected yet. They keep their party even if its other members return and then leave. */
-interface Absentees {
-  readonly subscriptions: readonly SubscriptionData[];
-  readonly clientIds: Set<string>;
-  release: Release | undefined;
+export interface ConsumerEvents {
+  /** The last member of a group has left. */
+  readonly onGroupGone?: (groupName: string) => void;
+  /** Two members of a group subscribe differently. It is called once for each different set of subscriptions. */
+  readonly onContradiction?: (groupName: string, members: Contradiction) => void;
+  /** A member of a clustering group has vanished without unregistering. */
+  readonly onMemberLost?: (group: ConsumerGroup) => void;
+  /** No other member has the subscriptions of a vanished member. They count until they are released. */
+  readonly onPartyLost?: (groupName: string, release: Release) => void;
+  /** A member has joined with subscriptions that no other party of its group has. */
+  readonly onFurtherParty?: () => void;
 }
 
 export interface ConsumerRegistration {
@@ -58,31 +65,16 @@ const PULL_COUNTS_MS = 120_000;
 
 /** The connected consumers by group, with their subscriptions. As Java: ConsumerManager. */
 export class ConsumerTable {
-  /** Called when a member of a clustering group vanishes without unregistering. */
-  onMemberLost: ((group: ConsumerGroup) => void) | undefined;
-  /** Called when no other member has the subscriptions of that member. They count until they are released. */
-  onPartyLost: ((groupName: string, release: Release) => void) | undefined;
-  /** Called when a member joins with subscriptions that no other party of its group has. */
-  onFurtherParty: (() => void) | undefined;
   /** Grows whenever `partySnapshot` changes. */
   changes = 0;
   private readonly groups = new Map<string, Group>();
-  /** The vacant parties of the groups that have no member. */
-  private readonly vacancies = new Map<string, Map<string, Party>>();
-  private readonly absentees = new Map<string, Set<Absentees>>();
+  private readonly vacancies = new Vacancies();
   /** The groups of each connection. Without it, a connection that closes would cost a look at every group. */
   private readonly groupsOfPeer = new Map<number, Set<Group>>();
   /** Subscriptions that came with a pull instead of a heartbeat, by group and topic. */
   private readonly pulled = new Map<string, Map<string, { data: SubscriptionData; seenMs: number }>>();
 
-  /**
-   * @param onGroupGone called when the last member of a group has left
-   * @param onContradiction called when two members of a group subscribe differently, once for each different set of subscriptions
-   */
-  constructor(
-    private readonly onGroupGone: (groupName: string) => void = () => undefined,
-    private readonly onContradiction: (groupName: string, members: Contradiction) => void = () => undefined,
-  ) {}
+  constructor(private readonly events: ConsumerEvents = {}) {}
 
   /** @returns whether a member joined, or a topic was added or removed */
   register({ member, data, keepSubscriptions = false }: ConsumerRegistration): boolean {
@@ -94,8 +86,8 @@ export class ConsumerTable {
     const joined = this.join(group, member);
     const partyCount = group.parties.size;
     const contradiction = group.parties.note(member, keepSubscriptions ? undefined : data.subscriptionDataSet);
-    if (partyCount > 0 && group.parties.size > partyCount) this.onFurtherParty?.();
-    if (contradiction !== undefined) this.onContradiction(group.name, contradiction);
+    if (partyCount > 0 && group.parties.size > partyCount) this.events.onFurtherParty?.();
+    if (contradiction !== undefined) this.events.onContradiction?.(group.name, contradiction);
     const changed = keepSubscriptions ? false : subscribe(group, member, data.subscriptionDataSet);
     return joined || changed;
   }
@@ -117,15 +109,15 @@ export class ConsumerTable {
     const group = this.groups.get(groupName);
     if (group?.members.delete(peer.id) !== true) return false;
     group.parties.remove(peer.id);
-    for (const absent of this.absenteesOf(groupName)) absent.release = group.parties.expect(absent.subscriptions) ?? absent.release;
+    this.vacancies.memberLeft(groupName, group.parties);
     group.consumeTypes.delete(peer.id);
     const groups = this.groupsOfPeer.get(peer.id);
     groups?.delete(group);
     if (groups?.size === 0) this.groupsOfPeer.delete(peer.id);
     if (group.members.size === 0) {
       this.groups.delete(groupName);
-      if (group.parties.vacant.size > 0) this.vacancies.set(groupName, group.parties.vacant);
-      this.onGroupGone(groupName);
+      this.vacancies.keep(groupName, group.parties);
+      this.events.onGroupGone?.(groupName);
     }
     return true;
   }
@@ -134,7 +126,7 @@ export class ConsumerTable {
   evict(groupName: string, peer: Peer): boolean {
     const group = this.groups.get(groupName);
     if (group?.messageModel === 'CLUSTERING') {
-      this.onMemberLost?.(group);
+      this.events.onMemberLost?.(group);
       const release = group.parties.vacate(peer.id);
       if (release !== undefined) this.partyLost(groupName, release);
     }
@@ -143,25 +135,17 @@ export class ConsumerTable {
 
   /** Before the first connection: members with these subscriptions were connected when the broker last ran. */
   expect(groupName: string, subscriptions: readonly SubscriptionData[], clientIds: readonly string[] = []): void {
-    const parties = new SubscriptionParties(this.vacancies.get(groupName));
-    this.vacancies.set(groupName, parties.vacant);
-    const absent = { subscriptions, clientIds: new Set(clientIds), release: parties.expect(subscriptions) };
-    const all = this.absentees.get(groupName) ?? new Set();
-    this.absentees.set(groupName, all.add(absent));
-    this.partyLost(groupName, () => {
-      if (all.delete(absent) && all.size === 0) this.absentees.delete(groupName);
-      return absent.release?.() === true;
-    });
+    this.partyLost(groupName, this.vacancies.expect(groupName, subscriptions, clientIds));
   }
 
   /** Whether a group without members is waiting for a subscriber of the topic to reconnect. */
   isExpected(groupName: string, topic: string): boolean {
-    return [...(this.vacancies.get(groupName)?.values() ?? [])].some(({ expressions }) => expressions.has(topic));
+    return this.vacancies.partiesOf(groupName).some(({ expressions }) => expressions.has(topic));
   }
 
   /** Includes the vacant parties, even if the group has no member. */
   partiesOf(groupName: string): Pick<Party, 'data'>[] {
-    return this.groups.get(groupName)?.parties.all ?? [...(this.vacancies.get(groupName)?.values() ?? [])];
+    return this.groups.get(groupName)?.parties.all ?? this.vacancies.partiesOf(groupName);
   }
 
   /** The subscriptions of all parties whose members share their progress. */
@@ -172,7 +156,7 @@ export class ConsumerTable {
       ...[...this.groups.values()].flatMap(({ name, messageModel, parties }) =>
         messageModel === 'CLUSTERING' ? rowsOf(name, parties.all) : [],
       ),
-      ...[...this.vacancies].flatMap(([name, vacant]) => rowsOf(name, vacant.values())),
+      ...this.vacancies.groupNames().flatMap((name) => rowsOf(name, this.vacancies.partiesOf(name))),
     ];
   }
 
@@ -240,14 +224,10 @@ export class ConsumerTable {
     }
   }
 
-  private absenteesOf(groupName: string): Absentees[] {
-    return [...(this.absentees.get(groupName) ?? [])].filter(({ clientIds }) => clientIds.size > 0);
-  }
-
   private partyLost(groupName: string, release: Release): void {
-    this.onPartyLost?.(groupName, () => {
+    this.events.onPartyLost?.(groupName, () => {
       if (!release()) return false;
-      if (this.vacancies.get(groupName)?.size === 0) this.vacancies.delete(groupName);
+      this.vacancies.partyReleased(groupName);
       this.changes += 1;
       return true;
     });
@@ -263,11 +243,10 @@ export class ConsumerTable {
       members: new Map(),
       subscriptions: new Map(),
       consumeTypes: new Map(),
-      parties: new SubscriptionParties(this.vacancies.get(name), () => (this.changes += 1)),
+      parties: new SubscriptionParties(this.vacancies.take(name), () => (this.changes += 1)),
       fingerprint: undefined,
     };
     this.groups.set(name, group);
-    this.vacancies.delete(name);
     return group;
   }
 
@@ -276,7 +255,7 @@ export class ConsumerTable {
     const { id } = member.peer;
     const known = group.members.get(id);
     group.members.set(id, member);
-    for (const { clientIds } of this.absenteesOf(group.name)) clientIds.delete(member.clientId);
+    this.vacancies.memberJoined(group.name, member.clientId);
     const groups = this.groupsOfPeer.get(id);
     if (groups === undefined) this.groupsOfPeer.set(id, new Set([group]));
     else groups.add(group);

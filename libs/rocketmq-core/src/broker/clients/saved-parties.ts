@@ -6,7 +6,7 @@ import { TableSaver } from '../tables/table-saver.js';
 import type { ConsumerTable } from './consumer-table.js';
 
 interface SavedPartiesOptions {
-  readonly consumers: Pick<ConsumerTable, 'changes' | 'partySnapshot' | 'expect' | 'onFurtherParty'>;
+  readonly consumers: Pick<ConsumerTable, 'changes' | 'partySnapshot' | 'expect'>;
   /** Folder of the store. */
   readonly root: string;
   readonly files: FileSystem;
@@ -33,7 +33,11 @@ export class SavedParties {
     const text = () => SavedPartyTable.pieces({ parties: consumers.partySnapshot() });
     const saver = new TableSaver({ name: NAME, file, logger, text });
     this.saving = new PersistLoop({ name: NAME, table: consumers, saver, clock, logger, periodMs: SAVE_PERIOD_MS });
-    consumers.onFurtherParty = () => this.saving.kick();
+  }
+
+  /** Saves the parties without waiting for the end of the period. */
+  saveSoon(): void {
+    this.saving.kick();
   }
 
   /** An unreadable file does not prevent the start: the next heartbeats replace all of its content. */
