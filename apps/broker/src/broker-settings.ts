@@ -1,4 +1,4 @@
-import { replicaSettings } from 'rocketmq-core/internal/broker';
+import { brokerSettings } from 'rocketmq-core/internal/broker';
 import { bool, int, type SettingsOf } from 'rocketmq-core/internal/base';
 import { grpcSettings, managementSettings } from 'rocketmq-core/internal/service';
 import { innerNamesrvSettings } from './inner-namesrv.js';
@@ -26,7 +26,7 @@ const processSettings = {
 
 /** Every key of broker.conf, of the environment and of the command line. */
 export const brokerAppSettings = {
-  ...replicaSettings,
+  ...brokerSettings,
   ...managementSettings(MANAGEMENT_PORT),
   ...migrationSettings,
   ...innerNamesrvSettings,

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { replicaSettings } from 'rocketmq-core/internal/broker';
+import { brokerSettings } from 'rocketmq-core/internal/broker';
 import { settingsOfFile } from 'rocketmq-core/internal/service';
 import { freeListenPort, ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { runBroker } from '../src/broker-app.js';
@@ -46,7 +46,7 @@ describe('rocketmq-broker with a name server inside', () => {
     const controller = `enableControllerInNamesrv=true\ncontrollerDLegerPeers=n0-127.0.0.1:0\ncontrollerStorePath=${folder}\n`;
     await writeFile(namesrvConfigFile, controller + line);
     const logger = { log: () => undefined };
-    const broker = settingsOfFile({ table: replicaSettings, readFile: () => Buffer.from(brokerLine) }, 'broker.conf', logger);
+    const broker = settingsOfFile({ table: brokerSettings, readFile: () => Buffer.from(brokerLine) }, 'broker.conf', logger);
     return innerNamesrv({ ...broker, namesrvConfigFile, enableInnerNamesrv: false }, {}, logger);
   }
 
@@ -86,7 +86,7 @@ describe('rocketmq-broker with a name server inside', () => {
   it('needs no file with enableInnerNamesrv, and then demands the login of the broker', async () => {
     const logger = { log: () => undefined };
     const readFile = () => 'authenticationEnabled=true\ninitAuthenticationUser={"username":"admin","password":"secret"}';
-    const broker = { ...settingsOfFile({ table: replicaSettings, readFile }, 'broker.conf', logger), namesrvConfigFile: '' };
+    const broker = { ...settingsOfFile({ table: brokerSettings, readFile }, 'broker.conf', logger), namesrvConfigFile: '' };
     const atPort = (port: string) =>
       innerNamesrv({ ...broker, enableInnerNamesrv: true }, { ROCKETMQ_INNER_NAMESRV_LISTEN_PORT: port }, logger);
     expect(() => atPort('any')).toThrow(/listenPort=any is invalid.*ROCKETMQ_INNER_NAMESRV_LISTEN_PORT/);

@@ -1,4 +1,4 @@
-import { replicaSettings } from 'rocketmq-core/internal/broker';
+import { brokerSettings } from 'rocketmq-core/internal/broker';
 import { memoryLimit } from 'rocketmq-core/internal/runtime';
 import type { SettingTable } from 'rocketmq-core/internal/base';
 import type { BrokerAppSettings } from '../broker-settings.js';
@@ -14,7 +14,7 @@ export function withSharedMemory(
   const { brokerProcesses, grpcProcess, accessMessageInMemoryMaxRatio } = settings;
   const share = memory / (brokerProcesses + (grpcProcess ? 1 : 0));
   const defaults = new Map([['accessMessageInMemoryMaxRatio', Math.floor(accessMessageInMemoryMaxRatio / brokerProcesses)]]);
-  for (const [key, row] of Object.entries<SettingTable[string]>(replicaSettings))
+  for (const [key, row] of Object.entries<SettingTable[string]>(brokerSettings))
     if (row.fallbackWithin !== undefined) defaults.set(key, row.fallbackWithin(share) as number);
   return { ...settings, ...Object.fromEntries([...defaults].filter(([key]) => !isGiven(key as keyof BrokerAppSettings))) };
 }

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, BrowserContextOptions, Locator, Request } from 'playwright-core';
-import { Broker, type ReplicaConfig } from 'rocketmq-core/broker';
+import { Broker, type BrokerConfig } from 'rocketmq-core/broker';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { freeListenPort } from 'rocketmq-core/internal/testing';
 import { type Cluster, ourConf, servers } from '../../../../libs/rocketmq-core/test/interop/clusters.js';
@@ -56,7 +56,7 @@ async function startNameServer(listenPort = 0): Promise<string> {
   return nameServer.address;
 }
 
-async function startBroker(namesrvAddr: string, topics: readonly string[] = [], config: Partial<ReplicaConfig> = {}) {
+async function startBroker(namesrvAddr: string, topics: readonly string[] = [], config: Partial<BrokerConfig> = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'rocketmq-store-'));
   cleanups.push(() => rmSync(folder, { recursive: true }));
   const configs = topics.map((topicName) => [topicName, { topicName, readQueueNums: 1, writeQueueNums: 1, perm: 6 }] as const);

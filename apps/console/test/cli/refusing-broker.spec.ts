@@ -1,4 +1,4 @@
-import { Broker, type ReplicaConfig } from 'rocketmq-core/broker';
+import { Broker, type BrokerConfig } from 'rocketmq-core/broker';
 import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { eventually, freeListenPort, MemoryFileSystem } from 'rocketmq-core/internal/testing';
@@ -10,7 +10,7 @@ const cleanups: (() => unknown)[] = [];
 let namesrvAddr: string;
 let client: ClientInstance;
 
-async function startBroker(config: Partial<ReplicaConfig> = {}) {
+async function startBroker(config: Partial<BrokerConfig> = {}) {
   const files = new MemoryFileSystem();
   const broker = new Broker({ config: { ...small, listenPort: 0, storePathRootDir: '/store', namesrvAddr, ...config }, files });
   cleanups.push(() => broker.stop(0));

@@ -1,6 +1,5 @@
 export * from './public.js';
-export { brokerSettings as replicaSettings } from './config/broker-config.js';
-export { singleBrokerSettings as brokerSettings } from './config/single-broker-config.js';
+export { brokerSettings } from './config/broker-config.js';
 export { addressOf } from './config/listen-address.js';
 export { vipPortOf } from './config/listen-address.js';
 export { subscriptionOf } from './filtering/tag-filter.js';

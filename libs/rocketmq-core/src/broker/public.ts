@@ -3,8 +3,7 @@ export { checkBackup, type BackupOptions, type BackupProgress, type BackupSummar
 export { takeBackup, type TakeBackupOptions } from './backup/take-backup.js';
 export { restoreBackup, type RestoreBackupOptions } from './restore-backup.js';
 export { Broker, type BrokerHealth, type BrokerOptions } from './broker.js';
-export type { BrokerConfig as ReplicaConfig } from './config/broker-config.js';
-export type { SingleBrokerConfig as BrokerConfig } from './config/single-broker-config.js';
+export type { BrokerConfig } from './config/broker-config.js';
 export { createBroker, Replica, type ReplicaOptions } from './replicas/replica.js';
 export type { ReplicationStatus } from './stats/replication-status.js';
 export type { Metric, MetricSample } from './stats/metrics.js';

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Broker, type ReplicaConfig, type BrokerOptions } from '../../src/broker/index.js';
+import { Broker, type BrokerConfig, type BrokerOptions } from '../../src/broker/index.js';
 import {
   encodeHeartbeatData,
   HeartBeat,
@@ -128,7 +128,7 @@ export class BrokerFixture {
     return this.current;
   }
 
-  async start(config: Partial<ReplicaConfig> = {}, runtime: Omit<BrokerOptions, 'config'> = {}): Promise<Broker> {
+  async start(config: Partial<BrokerConfig> = {}, runtime: Omit<BrokerOptions, 'config'> = {}): Promise<Broker> {
     const small = { mappedFileSizeCommitLog: 4 * MIB, mappedFileSizeConsumeQueue: 20_000 };
     this.current = new Broker({
       ...runtime,

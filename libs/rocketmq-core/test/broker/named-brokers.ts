@@ -1,4 +1,4 @@
-import { Broker, type ReplicaConfig } from '../../src/broker/index.js';
+import { Broker, type BrokerConfig } from '../../src/broker/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { decodeClusterInfo, GetBrokerClusterInfo } from '../../src/protocol/index.js';
 import { RemotingClient } from '../../src/remoting/index.js';
@@ -35,7 +35,7 @@ async function startNameServer(host: string): Promise<SimulatedProcess> {
   return runtime.clock;
 }
 
-export function newBroker(host: string, more: Partial<ReplicaConfig> = {}, files?: MemoryFileSystem) {
+export function newBroker(host: string, more: Partial<BrokerConfig> = {}, files?: MemoryFileSystem) {
   const warnings: string[] = [];
   const logger: Logger = { log: (level, text) => void ((level === 'warn' || level === 'error') && warnings.push(text)) };
   const runtime = { ...processOn(host, files), logger };
@@ -48,7 +48,7 @@ export function newBroker(host: string, more: Partial<ReplicaConfig> = {}, files
   };
 }
 
-export async function startBroker(host: string, more?: Partial<ReplicaConfig>, files?: MemoryFileSystem) {
+export async function startBroker(host: string, more?: Partial<BrokerConfig>, files?: MemoryFileSystem) {
   const started = newBroker(host, more, files);
   await scheduler.until(started.broker.start());
   return started;

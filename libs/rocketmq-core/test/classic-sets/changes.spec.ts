@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ReplicaConfig } from '../../src/broker/index.js';
+import type { BrokerConfig } from '../../src/broker/index.js';
 import * as protocol from '../../src/protocol/index.js';
 import { inner } from '../access/secured-settings.js';
 import { ClassicSet, settled, type Member } from './classic-set.js';
@@ -19,7 +19,7 @@ afterEach(async () => {
   await set.close();
 });
 
-async function pair(config: Partial<ReplicaConfig> = {}) {
+async function pair(config: Partial<BrokerConfig> = {}) {
   const master = await set.add('SYNC_MASTER', config);
   const slave = await set.addSlave(master, config);
   await settled(() => expect(slave.replication?.master).toMatchObject({ address: master.broker.address, isConnected: true }));

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ReplicaConfig, ReplicationStatus } from '../../src/broker/index.js';
+import type { BrokerConfig, ReplicationStatus } from '../../src/broker/index.js';
 import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
 import {
@@ -68,7 +68,7 @@ export class Member extends BrokerFixture {
     return health.status === 'up' ? health.replication : undefined;
   }
 
-  async runAs(brokerRole: ReplicaConfig['brokerRole'], config: Partial<ReplicaConfig> = {}): Promise<this> {
+  async runAs(brokerRole: BrokerConfig['brokerRole'], config: Partial<BrokerConfig> = {}): Promise<this> {
     const { nameServer, clock, files, common, timerWheelSlots } = this.set;
     const logger: Logger = { log: (_, message, fields) => void this.logs.push(`${message} ${JSON.stringify(fields)}`) };
     const small = { mappedFileSizeCommitLog: 64 * 1024, maxHashSlotNum: 100, maxIndexNum: 10_000, mappedFileSizeTimerLog: 65_536 };
@@ -127,23 +127,23 @@ export class ClassicSet {
 
   private constructor(
     readonly nameServer: NameServer,
-    readonly common: Partial<ReplicaConfig>,
+    readonly common: Partial<BrokerConfig>,
   ) {}
 
-  static async start(common: Partial<ReplicaConfig> = {}, namesrv: Partial<NamesrvConfig> = {}): Promise<ClassicSet> {
+  static async start(common: Partial<BrokerConfig> = {}, namesrv: Partial<NamesrvConfig> = {}): Promise<ClassicSet> {
     const nameServer = new NameServer({ config: { listenPort: 0, ...namesrv } });
     await nameServer.start();
     return new ClassicSet(nameServer, common);
   }
 
-  add(role: ReplicaConfig['brokerRole'], config: Partial<ReplicaConfig> = {}): Promise<Member> {
+  add(role: BrokerConfig['brokerRole'], config: Partial<BrokerConfig> = {}): Promise<Member> {
     const member = new Member(this);
     this.members.push(member);
     return member.runAs(role, config);
   }
 
   /** Resolves when the master counts the new slave as in sync. */
-  async addSlave(master: Member, config: Partial<ReplicaConfig> = {}): Promise<Member> {
+  async addSlave(master: Member, config: Partial<BrokerConfig> = {}): Promise<Member> {
     const slave = await this.add('SLAVE', config);
     await settled(() => expect(master.replication?.slaves).toMatchObject([{ isInSync: true, lagBytes: 0 }]));
     return slave;

@@ -211,6 +211,7 @@ describe('the start', () => {
     ['SLAVE', { namesrvAddr: '' }, /set namesrvAddr/],
     ['SLAVE', { haMasterAddress: 'no-port' }, /is invalid: expected host:port/],
     ['SLAVE', login, /innerClientAuthenticationCredentials/],
+    ['SYNC_MASTER', { enableControllerMode: true }, /use createBroker or Replica/],
     ['SYNC_MASTER', everywhere, /haAllowedAddresses[^]*haTlsEnable/],
     ['ASYNC_MASTER', { haAllowedAddresses: 'no-address' }, /haAllowedAddresses/],
   ] as const)('of a %s with %j is refused', async (role, config, reason) => {

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Broker, type BrokerConfig, type ReplicaConfig } from '../../src/broker/index.js';
+import { Broker, type BrokerConfig } from '../../src/broker/index.js';
 import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { NameServer, type NameServerOptions, type NamesrvConfig } from '../../src/namesrv/index.js';
 
@@ -37,7 +37,7 @@ export class Cluster {
     return broker;
   }
 
-  async startBroker(config: Partial<ReplicaConfig> & { brokerName: string }): Promise<Broker> {
+  async startBroker(config: Partial<BrokerConfig> & { brokerName: string }): Promise<Broker> {
     const broker = new Broker({
       config: {
         listenPort: 0,

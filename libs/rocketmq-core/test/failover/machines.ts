@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { ReplicaConfig } from '../../src/broker/index.js';
+import type { BrokerConfig } from '../../src/broker/index.js';
 import type { TlsSettings } from '../../src/remoting/index.js';
 import { MortalProcess } from '../faults/mortal-process.js';
 import { RelayWiring } from './relay-wiring.js';
@@ -11,7 +11,7 @@ export interface MachinesOptions {
   readonly compiled: string;
   /** One for each machine. */
   readonly folders: readonly string[];
-  readonly settings?: Partial<ReplicaConfig>;
+  readonly settings?: Partial<BrokerConfig>;
   /** Applies to name servers, controllers and brokers. */
   readonly tls?: Partial<TlsSettings>;
   /** Default: relays on loopback. It is closed with the machines. */
@@ -22,7 +22,7 @@ const LOG_LINES_MAX = 300;
 const addressOf = ({ host, ports }: Attachment, kind: keyof Ports) => `${host}:${ports[kind]}`;
 
 /** Small files and short waits for messages. The times of the fail-over keep their defaults. */
-const brokerSettings: Partial<ReplicaConfig> = {
+const brokerSettings: Partial<BrokerConfig> = {
   brokerName: SET.brokerName,
   mappedFileSizeCommitLog: 1024 * 1024,
   maxMessageSize: 64 * 1024,

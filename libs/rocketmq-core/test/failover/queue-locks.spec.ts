@@ -1,4 +1,4 @@
-import type { ReplicaConfig } from '../../src/broker/index.js';
+import type { BrokerConfig } from '../../src/broker/index.js';
 import {
   decodeLockBatchResponseBody,
   encodeLockBatchRequestBody,
@@ -39,7 +39,7 @@ describe('the queue locks of a set with fail-over', () => {
   const lock = async (address: string, clientId: string, queueIds: readonly number[]) =>
     decodeLockBatchResponseBody((await ask(LockBatchMq, address, clientId, queueIds)).body).lockOKMQSet.map(({ queueId }) => queueId);
 
-  async function pair(config: Partial<ReplicaConfig> = {}) {
+  async function pair(config: Partial<BrokerConfig> = {}) {
     const a = await bed.replica('a', config);
     await bed.watch.inSync(1);
     const b = await bed.replica('b', config);

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { STORE_SIZES } from '../../../../tools/capture-release/observe.mjs';
-import { Broker, Replica, type BrokerOptions, type ReplicaConfig } from '../../src/broker/index.js';
+import { Broker, Replica, type BrokerOptions, type BrokerConfig } from '../../src/broker/index.js';
 import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
 import { systemNetwork } from '../../src/remoting/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
@@ -41,12 +41,12 @@ export class ReplicaBed {
     return join(this.folder, name);
   }
 
-  async replica(name: string, config: Partial<ReplicaConfig> = {}, network = systemNetwork, more: BrokerOptions = {}): Promise<Replica> {
+  async replica(name: string, config: Partial<BrokerConfig> = {}, network = systemNetwork, more: BrokerOptions = {}): Promise<Replica> {
     return this.run(new Replica({ ...more, config: await this.configOf(name, config), network }));
   }
 
   /** A broker without controller mode. */
-  async single(name: string, config: Partial<ReplicaConfig>, more: BrokerOptions = {}): Promise<Broker> {
+  async single(name: string, config: Partial<BrokerConfig>, more: BrokerOptions = {}): Promise<Broker> {
     return this.run(new Broker({ ...more, config: await this.configOf(name, config) }));
   }
 
@@ -64,7 +64,7 @@ export class ReplicaBed {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  private async configOf(name: string, config: Partial<ReplicaConfig>): Promise<Partial<ReplicaConfig>> {
+  private async configOf(name: string, config: Partial<BrokerConfig>): Promise<Partial<BrokerConfig>> {
     const listenPort = this.ports.get(name) ?? (await freeListenPort());
     this.ports.set(name, listenPort);
     const place = { brokerName: SET.brokerName, listenPort, storePathRootDir: this.store(name), fileReservedTime: 1_000_000 };

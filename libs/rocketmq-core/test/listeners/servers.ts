@@ -1,4 +1,4 @@
-import { Broker, type ReplicaConfig } from '../../src/broker/index.js';
+import { Broker, type BrokerConfig } from '../../src/broker/index.js';
 import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import type { Logger, Timer } from '../../src/runtime/index.js';
@@ -61,7 +61,7 @@ export interface BrokerSite {
 export class SingleBroker implements BrokerSite {
   isReady = false;
   files = new MemoryFileSystem();
-  config: Partial<ReplicaConfig> = {};
+  config: Partial<BrokerConfig> = {};
   private running: { readonly broker: Broker; readonly clock: SimulatedProcess } | undefined;
 
   constructor(

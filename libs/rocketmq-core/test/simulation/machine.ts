@@ -1,5 +1,5 @@
 import { messageOf } from '../../src/base/index.js';
-import { Replica, type ReplicaConfig } from '../../src/broker/index.js';
+import { Replica, type BrokerConfig } from '../../src/broker/index.js';
 import { Controller } from '../../src/controller/index.js';
 import type { Network } from '../../src/remoting/index.js';
 import { EpochFile } from '../../src/replication/index.js';
@@ -24,7 +24,7 @@ export interface MachineOptions {
   /** The machines that also run a controller. */
   readonly controllerHosts: readonly string[];
   readonly network: MemoryNetwork;
-  readonly config: Partial<ReplicaConfig>;
+  readonly config: Partial<BrokerConfig>;
   readonly logger: Logger;
   /** Called when the broker opens its HA port as the master. */
   readonly onLead: (machine: Machine) => void;
@@ -48,7 +48,7 @@ export class Machine {
   /** While set, the machine may lack messages, fail, and give up its store. */
   isDamaged = false;
   /** The settings in which this machine differs from the others at its next start. */
-  ownConfig: Partial<ReplicaConfig> = {};
+  ownConfig: Partial<BrokerConfig> = {};
   private hadDiskFault = false;
   private boots = 0;
   private clockErrorMs = 0;
@@ -193,7 +193,7 @@ export class Machine {
     this.options.onLead(this);
   }
 
-  private brokerConfig(): Partial<ReplicaConfig> {
+  private brokerConfig(): Partial<BrokerConfig> {
     return {
       brokerName: SET_NAME,
       bindAddress: this.host,
