@@ -1,4 +1,4 @@
-import { decodeText, hexDump, indentJson } from '../web/src/message/body-formats.js';
+import { hexDump, indentJson } from '../web/src/message/body-formats.js';
 import { fc, runs } from '../../../libs/rocketmq-core/test/kit/fast-check.js';
 
 const indented = (json: string) =>
@@ -28,7 +28,6 @@ describe('the views of a message body', () => {
 
   it('dumps bytes that are not text', () => {
     const bytes = Buffer.from('0123456789abcdef\xff\x00!', 'latin1');
-    expect(decodeText(bytes)).toBeUndefined();
     expect(hexDump(bytes).split('\n')).toEqual([
       '00000000  30 31 32 33 34 35 36 37 38 39 61 62 63 64 65 66  0123456789abcdef',
       '00000010  ff 00 21                                         ..!',

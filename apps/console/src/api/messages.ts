@@ -21,7 +21,7 @@ export interface MessageRow {
   readonly bodyBytes: number;
   /** The start of the body as text. */
   readonly preview: string;
-  /** Whether that start is not text in UTF-8. */
+  /** Whether the body is not text in UTF-8. */
   readonly isBinary: boolean;
   /** The number of failed deliveries. */
   readonly reconsumeTimes: number;

@@ -1,9 +1,8 @@
-import { isUtf8 } from 'node:buffer';
 import { stringify } from 'csv-stringify/sync';
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import { complete, noticedProblems } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
-import type { Found } from './message-rows.js';
+import { type Found, isText } from './message-rows.js';
 
 const PAGE_ROWS = 500;
 const PAGES_MAX = 20;
@@ -25,7 +24,7 @@ export const messageColumns = <T>(messageOf: (item: T) => ReceivedMessage): Colu
   body: (item) => messageOf(item).body.toString(encodingOf(messageOf(item).body)),
 });
 
-const encodingOf = (body: Buffer) => (isUtf8(body) && !body.includes(0) ? 'utf8' : 'base64');
+const encodingOf = (body: Buffer) => (isText(body) ? 'utf8' : 'base64');
 
 type Cell = string | number | undefined;
 

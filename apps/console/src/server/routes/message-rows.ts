@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import type { MessagePage as FoundPage, ReceivedMessage } from 'rocketmq-core/client';
 import { PropertyName, SCHEDULE_TOPIC, TIMER_TOPIC } from 'rocketmq-core/internal/protocol';
 import type { MessagePage, MessageRow } from '../../api/index.js';
@@ -6,6 +7,9 @@ import { problemsOf } from '../api-error.js';
 const PREVIEW_BYTES = 256;
 
 export type Found<T> = Omit<FoundPage<T>, 'ended'>;
+
+/** Binary formats such as Protobuf are often valid UTF-8 too, but text has no zero bytes. */
+export const isText = (body: Buffer): boolean => isUtf8(body) && !body.includes(0);
 
 export function messageRow(message: ReceivedMessage): MessageRow {
   const { queue, queueOffset, topic, messageId, offsetMessageId, keys, body, reconsumeTimes } = message;
@@ -21,7 +25,7 @@ export function messageRow(message: ReceivedMessage): MessageRow {
     storedAt: message.storeTimestamp,
     bodyBytes: body.length,
     preview,
-    isBinary: preview.includes('\uFFFD') || preview.includes('\0'),
+    isBinary: !isText(body),
     reconsumeTimes,
   };
 }

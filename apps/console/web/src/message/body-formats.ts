@@ -1,12 +1,3 @@
-/** `undefined` when the bytes are not UTF-8. */
-export function decodeText(bytes: Uint8Array): string | undefined {
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-  } catch {
-    return undefined;
-  }
-}
-
 export function isJson(text: string): boolean {
   try {
     JSON.parse(text);

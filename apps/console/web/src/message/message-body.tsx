@@ -3,7 +3,7 @@ import { useMemo, useState } from 'react';
 import { CopyButton } from '../components/copy-button.js';
 import { Panel } from '../components/layout.js';
 import { useI18n } from '../i18n/index.js';
-import { decodeText, hexDump, indentJson, isJson } from './body-formats.js';
+import { hexDump, indentJson, isJson } from './body-formats.js';
 
 const views = ['json', 'text', 'gbk', 'bytes'] as const;
 type View = (typeof views)[number];
@@ -19,11 +19,11 @@ interface Body {
   readonly bestView: View;
 }
 
-export function readBody(base64: string): Body {
+export function readBody(base64: string, isBinary: boolean): Body {
   const binary = atob(base64);
   const bytes = new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
-  const text = decodeText(bytes);
-  if (text === undefined || text.includes('\0')) return { bytes, bestView: 'bytes' };
+  if (isBinary) return { bytes, bestView: 'bytes' };
+  const text = new TextDecoder().decode(bytes);
   return { bytes, text, bestView: isJson(text) ? 'json' : 'text' };
 }
 

@@ -55,8 +55,8 @@ function SendAgain({ message, body }: { message: MessageDetail; body: string }) 
 
 function Detail({ message }: { message: MessageDetail }) {
   const { t, format } = useI18n();
-  const { place, failure, bodyBase64 } = message;
-  const body = useMemo(() => readBody(bodyBase64), [bodyBase64]);
+  const { place, failure, bodyBase64, isBinary } = message;
+  const body = useMemo(() => readBody(bodyBase64, isBinary), [bodyBase64, isBinary]);
   return (
     <>
       {failure && <Failure message={message} failure={failure} />}
