@@ -1,9 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { runProgram, type ProcessDoor } from 'rocketmq-core/internal/service';
+import {
+  brokerAppSettings,
+  brokerProblem,
+  type BrokerRuntime,
+  buildBroker,
+  innerNamesrv,
+  STOP_TIMEOUT_MS,
+} from 'rocketmq-server/internal/broker';
 import { openLogger, readCommandLine } from 'rocketmq-server/internal/program';
-import { brokerProblem, type BrokerRuntime, buildBroker, STOP_TIMEOUT_MS } from './broker-service.js';
-import { brokerAppSettings } from './broker-settings.js';
-import { innerNamesrv } from './inner-namesrv.js';
 
 /** Runs the broker from the command line to the end. @returns the exit code */
 export function runBroker(door: ProcessDoor, runtime: BrokerRuntime = {}): Promise<number> {

@@ -5,7 +5,7 @@ import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { eventually, freeListenPort, MemoryFileSystem, ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { runBroker } from '../src/broker-app.js';
-import type { BrokerRuntime } from '../src/broker-service.js';
+import type { BrokerRuntime } from 'rocketmq-server/internal/broker';
 import { apacheMetrics } from './apache-metrics.js';
 
 describe('rocketmq-broker', () => {

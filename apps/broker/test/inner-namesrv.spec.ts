@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { brokerSettings } from 'rocketmq-core/internal/broker';
 import { settingsOfFile } from 'rocketmq-core/internal/service';
 import { freeListenPort, ScriptedProcess } from 'rocketmq-core/internal/testing';
+import { innerNamesrv } from 'rocketmq-server/internal/broker';
 import { runBroker } from '../src/broker-app.js';
-import { innerNamesrv } from '../src/inner-namesrv.js';
 
 describe('rocketmq-broker with a name server inside', () => {
   let folder = '';

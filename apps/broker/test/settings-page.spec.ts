@@ -11,7 +11,7 @@ import type { SettingTable } from 'rocketmq-core/internal/base';
 // Some defaults follow the machine. The page has those of a large one.
 jest.unstable_mockModule('node:os', () => ({ ...os, homedir: () => '~', totalmem: () => 2 ** 40 }));
 jest.spyOn(process, 'constrainedMemory').mockReturnValue(0);
-const broker: SettingTable = (await import('../src/broker-settings.js')).brokerAppSettings;
+const broker: SettingTable = (await import('rocketmq-server/internal/broker')).brokerAppSettings;
 const namesrv: SettingTable = (await import('../../namesrv/src/namesrv-app.js')).namesrvAppSettings;
 
 type Setting = SettingTable[string];

@@ -2,7 +2,6 @@ import { isIPv6 } from 'node:net';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { CommanderError } from 'commander';
-import { OperationFailed } from 'rocketmq-core/client';
 import { isLoopback } from 'rocketmq-core/internal/remoting';
 import { withoutFlagValue, type ProcessDoor } from 'rocketmq-core/internal/service';
 import type { DevOptions } from 'rocketmq-server/internal/dev';
@@ -10,6 +9,7 @@ import { UsageError } from './definition/errors.js';
 import { messageOf } from 'rocketmq-core/internal/base';
 import { devCommand, type DevFlags } from './dev-command.js';
 import { ExitCode, exitCodeOf } from './execute.js';
+import { explainMissingServers } from './missing-servers.js';
 import { startConsole } from '../server/index.js';
 
 /** The program `rocketmq dev`. @returns the exit code, with which the caller must end the process at once */
@@ -53,12 +53,4 @@ function devOptionsOf({ consolePort: port, temporary, allowedHosts = [], ...flag
     // Without the environment, whose variables may describe another cluster.
     startConsole: (namesrvAddr, logger) => startConsole({ ...page, connection: { namesrvAddr, env: {} }, logger }),
   };
-}
-
-/** The servers are an optional peer, because the console and the other commands work without them. */
-function explainMissingServers(cause: NodeJS.ErrnoException): never {
-  const isMissing = cause.code === 'ERR_MODULE_NOT_FOUND' && cause.message.includes("package 'rocketmq-server'");
-  if (!isMissing) throw cause;
-  const message = 'the rocketmq-server package is not installed. Install it alongside rocketmq-console, using the same version';
-  throw new OperationFailed('unavailable', message, { cause });
 }

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runServe } from 'rocketmq-broker/dist/serve/index.js';
+import { runServe } from 'rocketmq-server/internal/serve';
 import { bySql, ClientInstance, type ClientOptions } from 'rocketmq-core/client';
 import type { ProcessDoor } from 'rocketmq-core/internal/service';
 import { eventually, freeListenPort, ScriptedProcess } from 'rocketmq-core/internal/testing';
@@ -12,7 +12,7 @@ import { runBroker } from '../../../broker/src/broker-app.js';
 import { startConsole } from '../../src/server/index.js';
 import { ApiClient } from '../server/api-client.js';
 
-const serve = (door: ProcessDoor) => runServe(door, startConsole);
+const serve = (door: ProcessDoor) => runServe(door, startConsole, new URL('../../package.json', import.meta.url));
 const FREE_PORTS = ['listenPort=0', 'grpcServerPort=-1', 'managementPort=0', 'consolePort=0'];
 const USERS = [
   'authenticationEnabled=true',

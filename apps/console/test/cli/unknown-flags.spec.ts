@@ -1,4 +1,4 @@
-import { runServe } from 'rocketmq-broker/dist/serve/index.js';
+import { runServe } from 'rocketmq-server/internal/serve';
 import type { ProcessDoor } from 'rocketmq-core/internal/service';
 import { ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { runBroker } from '../../../broker/src/broker-app.js';
@@ -11,7 +11,7 @@ import { runLine } from './terminal.js';
 const programs: Readonly<Record<string, (door: ProcessDoor) => Promise<number>>> = {
   'rocketmq-broker': runBroker,
   'rocketmq-namesrv': runNamesrv,
-  'rocketmq serve': (door) => runServe(door, startConsole),
+  'rocketmq serve': (door) => runServe(door, startConsole, new URL('../../package.json', import.meta.url)),
   'rocketmq dev': runDevProgram,
   'rocketmq-console': (door) => runConsole({ ...door, args: door.argv, stopped: Promise.resolve() }),
 };

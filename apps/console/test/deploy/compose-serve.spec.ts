@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { runServe } from 'rocketmq-broker/dist/serve/index.js';
+import { runServe } from 'rocketmq-server/internal/serve';
 import { freeListenPort, ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { generate } from 'selfsigned';
 import { startConsole } from '../../src/server/index.js';
@@ -39,7 +39,7 @@ it('the service of compose.serve.yaml passes its health check, and its console r
   const flags = { ...addresses, listenPort: 0, managementPort: 0, consolePort: 0, grpcServerPort: -1, storePathRootDir: store };
   const server = new ScriptedProcess();
   const argv = Object.entries(flags).map(([key, value]) => `--${key}=${value}`);
-  const end = runServe(server.door(argv, environment), startConsole);
+  const end = runServe(server.door(argv, environment), startConsole, new URL('../../package.json', import.meta.url));
   try {
     const ready = await Promise.race([server.line('ready'), end.then(() => Promise.reject(new Error(server.stderr)))]);
     const args = healthcheck.test.slice(2).map((word) => word.replace('http://127.0.0.1:10915', String(ready.management)));

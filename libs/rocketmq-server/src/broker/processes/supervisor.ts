@@ -4,7 +4,7 @@ import { countdown, SystemClock, waitAtMost, type Logger } from 'rocketmq-core/i
 import type { ControllerStatus, NameServer } from 'rocketmq-core/namesrv';
 import { controllerMetrics } from 'rocketmq-core/internal/namesrv';
 import { managementAsks, type GrpcSettings } from 'rocketmq-core/internal/service';
-import type { Health } from 'rocketmq-server/monitoring';
+import type { Health } from '../../monitoring/index.js';
 import type { BrokerAppSettings } from '../broker-settings.js';
 import type { Host } from '../host.js';
 import { settingsOfBroker } from './child-settings.js';

@@ -1,9 +1,7 @@
 import { isLoopback } from 'rocketmq-core/internal/remoting';
 import { applicationFeatures } from 'rocketmq-core/internal/service';
 import { int, text, type SettingsOf } from 'rocketmq-core/internal/base';
-import { brokerProblem } from '../broker-service.js';
-import { brokerAppSettings } from '../broker-settings.js';
-import { withFallbacks } from '../inner-namesrv.js';
+import { brokerAppSettings, brokerProblem, withFallbacks } from '../broker/index.js';
 
 const PORT_MAX = 65_535;
 

@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os';
-import { warnIfUnreachable } from '../src/reachability-warnings.js';
+import { warnIfUnreachable } from './reachability-warnings.js';
 
 const ownIps = Object.values(networkInterfaces()).flatMap((all = []) =>
   all.filter(({ internal, family }) => !internal && family === 'IPv4'),

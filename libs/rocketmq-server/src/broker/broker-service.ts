@@ -11,8 +11,7 @@ import {
   type Service,
 } from 'rocketmq-core/internal/service';
 import type { Logger } from 'rocketmq-core/internal/runtime';
-import { type Management, serveManagement } from 'rocketmq-server/monitoring';
-import { BrokerHost } from 'rocketmq-server/internal/monitoring';
+import { BrokerHost, type Management, serveManagement } from '../monitoring/index.js';
 import type { BrokerAppSettings } from './broker-settings.js';
 import type { Host } from './host.js';
 import { migratedUsers } from './migrated-users.js';

@@ -2,7 +2,7 @@ import { createBroker, type Metric } from 'rocketmq-core/broker';
 import { boundedEntry, managementAsks, type ProcessDoor } from 'rocketmq-core/internal/service';
 import { forEachInSlices, SystemClock, type Logger, type LogLevel } from 'rocketmq-core/internal/runtime';
 import { messageOf } from 'rocketmq-core/internal/base';
-import { BrokerHost, openGateway } from 'rocketmq-server/internal/monitoring';
+import { BrokerHost, openGateway } from '../../monitoring/index.js';
 import type { BrokerAppSettings } from '../broker-settings.js';
 import { migratedUsers } from '../migrated-users.js';
 import type { Report, Request } from './messages.js';

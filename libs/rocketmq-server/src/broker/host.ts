@@ -1,6 +1,5 @@
 import type { Service } from 'rocketmq-core/internal/service';
-import type { MonitoredServer } from 'rocketmq-server/monitoring';
-import type { BrokerHost } from 'rocketmq-server/internal/monitoring';
+import type { BrokerHost, MonitoredServer } from '../monitoring/index.js';
 
 /** The broker in this process, or the supervisor of child processes. */
 export interface Host extends MonitoredServer, Service, Pick<BrokerHost, 'address' | 'grpcEndpoint' | 'mayRead' | 'openGateway'> {

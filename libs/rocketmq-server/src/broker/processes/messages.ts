@@ -2,7 +2,7 @@
 import type { Metric } from 'rocketmq-core/broker';
 import type { GrpcSettings } from 'rocketmq-core/internal/service';
 import type { LogLevel } from 'rocketmq-core/internal/runtime';
-import type { Health } from 'rocketmq-server/monitoring';
+import type { Health } from '../../monitoring/index.js';
 import type { BrokerAppSettings } from '../broker-settings.js';
 
 export type Command =

@@ -26,7 +26,7 @@ export function migratedUsers(
     throw new Error('migrateAuthFromV1Enabled=true requires rocketmqHome, the directory that contains conf/plain_acl.yml');
   return async () => {
     // Loaded on demand, because a parser for YAML is needed only once.
-    const { readPlainAclFiles } = await import('rocketmq-server/internal/plain-acl');
+    const { readPlainAclFiles } = await import('../plain-acl/index.js');
     const users = readPlainAclFiles(home, logger);
     logger.log(
       'info',

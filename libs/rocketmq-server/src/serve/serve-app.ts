@@ -6,9 +6,8 @@ import { messageOf, OperationFailed } from 'rocketmq-core/internal/base';
 import { NodeFileSystem, type Logger } from 'rocketmq-core/internal/runtime';
 import type { NamesrvConfig } from 'rocketmq-core/namesrv';
 import { runProgram, tlsInEffect, type ProcessDoor } from 'rocketmq-core/internal/service';
-import { openLogger, readCommandLine } from 'rocketmq-server/internal/program';
-import { buildBroker, type RunningConsole, STOP_TIMEOUT_MS } from '../broker-service.js';
-import { createInnerNamesrv, fileInStore, innerNamesrvConfig } from '../inner-namesrv.js';
+import { buildBroker, createInnerNamesrv, fileInStore, innerNamesrvConfig, type RunningConsole, STOP_TIMEOUT_MS } from '../broker/index.js';
+import { openLogger, readCommandLine } from '../program/index.js';
 import { serveProblem, serveSettings, type ServeSettings } from './serve-settings.js';
 
 const TITLE = { name: 'rocketmq serve', description: 'Runs a name server, a broker and the console in one process, for production.' };
@@ -32,14 +31,18 @@ type StartConsole = (options: {
   readonly logger: Logger;
 }) => Promise<RunningConsole>;
 
-/** Runs `rocketmq serve` from the command line to the end. @returns the exit code */
-export function runServe(door: ProcessDoor, startConsole: StartConsole): Promise<number> {
+/**
+ * Runs `rocketmq serve` from the command line to the end.
+ * @param manifest package.json of the command, whose version is printed
+ * @returns the exit code
+ */
+export function runServe(door: ProcessDoor, startConsole: StartConsole, manifest: URL): Promise<number> {
   const { env } = door;
   return runProgram(
     {
       name: TITLE.name,
       table: serveSettings,
-      readCommandLine: (process) => readCommandLine(serveSettings, process, new URL('../../package.json', import.meta.url), TITLE),
+      readCommandLine: (process) => readCommandLine(serveSettings, process, manifest, TITLE),
       readFile: (path) => readFileSync(path),
       problem: serveProblem,
       openLogger,

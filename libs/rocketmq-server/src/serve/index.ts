@@ -1,0 +1,2 @@
+export { runMain } from '../program/index.js';
+export { runServe } from './serve-app.js';
