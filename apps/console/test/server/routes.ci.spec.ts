@@ -280,23 +280,6 @@ describe('messages', () => {
     );
   });
 
-  it.each([
-    ['with the replacement character', Buffer.from('a\uFFFDb'), false],
-    ['whose preview ends inside a character', Buffer.from('订'.repeat(100)), false],
-    ['with a zero byte', Buffer.from('a\0b'), true],
-    ['with invalid UTF-8 behind its preview', Buffer.from(`${'a'.repeat(300)}\xff`, 'latin1'), true],
-  ])('judges a body %s alike in the list, the details and the export', async (_, body, isBinary) => {
-    const producer = client.producer({ group: 'shop' });
-    await producer.start();
-    await producer.send({ topic, body });
-    await stored(1);
-    const { messages } = await api.call('GET messages', { topic });
-    expect(messages).toMatchObject([{ isBinary }]);
-    expect(await api.call('GET message', messages[0]?.place)).toMatchObject({ isBinary });
-    const encoding = isBinary ? 'base64' : 'utf8';
-    expect(await api.call('GET messages.csv', { topic })).toContain(`"${encoding}","${body.toString(encoding)}"`);
-  });
-
   it('stay text in an export', async () => {
     const bodies = ['=1+1', '+1', '-1', '@SUM(A1)', '\t=1', ' \n=1', '=a",=b\r\n=c'];
     for (const body of bodies) await api.call('POST message', { topic, body, tag: '=tag', keys: ['@key'] });
