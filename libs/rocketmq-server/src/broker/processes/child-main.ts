@@ -1,3 +1,4 @@
+/* eslint-disable no-restricted-properties, eslint-js/no-restricted-syntax -- this is a program, which nothing imports */
 // The entry of a child process. It has no static imports, so that its listeners are in place before the slow part of the start.
 
 // The channel closes when the parent has stopped this child, or has ended in any way. In the second case the store recovers as after kill -9.
