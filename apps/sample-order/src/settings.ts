@@ -1,3 +1,4 @@
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { registerAs } from '@nestjs/config';
 import { parse } from 'dotenv';
 import { z } from 'zod';
@@ -37,8 +38,7 @@ export function readSettings(env: NodeJS.ProcessEnv): Settings {
 /** Inject the values with `@Inject(settings.KEY)`. */
 export const settings = registerAs('settings', () => readSettings(process.env));
 
-/** Windows PowerShell writes files in UTF-16, in which dotenv would find no variables. */
+/** Windows PowerShell writes files in UTF-16, in which dotenv would find no variables. The decoder follows the byte order mark. */
 export function parseEnvFile(content: Buffer): Record<string, string> {
-  const isUtf16 = content[0] === 0xff && content[1] === 0xfe;
-  return parse(new TextDecoder(isUtf16 ? 'utf-16le' : 'utf-8').decode(content));
+  return parse(legacyHookDecode(content));
 }

@@ -9,7 +9,12 @@ describe('settings', () => {
     expect(() => readSettings({ NODE_ENV: 'production', NAMESRV_ADDR: '' })).toThrow('set NAMESRV_ADDR and DATABASE_URL in production');
   });
 
-  it.each(['utf8', 'utf16le'] as const)('are read from a file in %s with a byte order mark', (encoding) => {
-    expect(parseEnvFile(Buffer.from('\ufeffHTTP_PORT=1\r\nHTTP_HOST=::\r\n', encoding))).toEqual({ HTTP_PORT: '1', HTTP_HOST: '::' });
+  const text = '\ufeffHTTP_PORT=1\r\nHTTP_HOST=::\r\n';
+  it.each([
+    ['UTF-8', Buffer.from(text)],
+    ['UTF-16LE', Buffer.from(text, 'utf16le')],
+    ['UTF-16BE', Buffer.from(text, 'utf16le').swap16()],
+  ])('are read from a file in %s with a byte order mark', (_, content) => {
+    expect(parseEnvFile(content)).toEqual({ HTTP_PORT: '1', HTTP_HOST: '::' });
   });
 });

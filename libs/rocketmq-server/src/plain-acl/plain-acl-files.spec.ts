@@ -136,6 +136,7 @@ describe('the accounts of RocketMQ 4.x', () => {
       'line 1: expected a list',
     ],
     ['has another encoding', Buffer.from(shipped.replace('# if', '# Schlüssel: if'), 'latin1'), 'line 23: invalid UTF-8'],
+    ['declares an unknown encoding', `# coding: gkb\n${shipped}`, 'plain_acl.yml line 1 declares the unknown encoding "gkb"'],
   ])('are refused with the line when the file %s', (_, content, message) => {
     write('plain_acl.yml', content);
     expect(read).toThrow(message);

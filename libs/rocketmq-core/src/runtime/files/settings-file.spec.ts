@@ -19,7 +19,6 @@ describe('readSettingsFile', () => {
     ['a byte order mark in decoded text', `\uFEFF${text}`],
     ['UTF-16, from PowerShell', Buffer.concat([Buffer.from([0xff, 0xfe]), utf16])],
     ['UTF-16 with the high byte first', Buffer.concat([Buffer.from([0xff, 0xfe]), utf16]).swap16()],
-    ['UTF-16 without a byte order mark', utf16],
     ['a comment in GBK', Buffer.concat([Buffer.from('# '), gbkName, Buffer.from(text.slice(text.indexOf('\n')))])],
     ['CR LF', text.replaceAll('\n', '\r\n')],
     ['blanks at the ends of lines', text.replaceAll('\n', ' \t\n')],
@@ -31,19 +30,37 @@ describe('readSettingsFile', () => {
     expect(read(content)).toEqual(clean);
   });
 
-  it('takes an encoding that the file declares', () => {
-    const file = Buffer.concat([Buffer.from('# -*- coding: gbk -*-\nbrokerName='), gbkName, Buffer.from('\n')]);
+  it.each(['# coding: gbk\n', '#coding=GB2312 \r\n', '# -*- coding: gbk -*-\n'])('takes the encoding that %j declares', (line) => {
+    const file = Buffer.concat([Buffer.from(`${line}brokerName=`), gbkName, Buffer.from('\n')]);
     expect(read(file)).toEqual(new Map([['brokerName', '订单']]));
   });
+
+  it.each(['utf8', 'utf16le'] as const)('lets the byte order mark of %s override a declaration', (encoding) => {
+    expect(read(Buffer.from('\uFEFF# coding: gbk\nbrokerName=订单', encoding))).toEqual(new Map([['brokerName', '订单']]));
+  });
+
+  it('refuses a declared encoding that does not exist', () => {
+    expect(() => read(Buffer.from('# coding: gkb\nlistenPort=1'))).toThrow('line 1 declares the unknown encoding "gkb"');
+  });
+
+  it.each([utf16, Buffer.from(utf16).swap16(), Buffer.from('listenPort=1', 'utf16le')])(
+    'refuses UTF-16 without a byte order mark (%#)',
+    (file) => {
+      expect(() => read(file)).toThrow(/^line \d contains zero bytes: save the file as UTF-8, or as UTF-16 with a byte order mark/);
+    },
+  );
 
   it('names line and key of a value in an encoding that it cannot know', () => {
     const file = Buffer.concat([Buffer.from('listenPort=1\n\nbrokerName='), gbkName]);
     expect(() => readSettingsFile(file)).toThrow(/^line 3, brokerName=.* invalid UTF-8: save the file as UTF-8/);
   });
 
-  it('takes no other word for an encoding', () => {
-    expect(read(Buffer.from('# Transcoding: off\nbrokerName=订单'))).toEqual(new Map([['brokerName', '订单']]));
-  });
+  it.each(['# Transcoding: off', '# encoding: see below', '# coding: see below', '#\n# coding: gbk'])(
+    'does not take %j for a declaration',
+    (comment) => {
+      expect(read(Buffer.from(`${comment}\nbrokerName=订单`))).toEqual(new Map([['brokerName', '订单']]));
+    },
+  );
 
   it('leaves continued lines and separators inside values as they are', () => {
     expect(read('messageDelayLevel=1s \\\n  5s = 10s\nnamesrvEndpoint=http://x:1/?a=b')).toEqual(
