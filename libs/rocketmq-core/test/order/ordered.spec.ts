@@ -1,5 +1,13 @@
 import { deferred } from '../../src/base/index.js';
-import type { ClientInstance, MessageQueue, Producer, PushConsumer, PushConsumerOptions, ReceivedMessage } from '../../src/client/index.js';
+import type {
+  ClientInstance,
+  MessageQueue,
+  Producer,
+  PushConsumer,
+  PushConsumerOptions,
+  ReceivedMessage,
+  SendFailed,
+} from '../../src/client/index.js';
 import {
   dlqTopic,
   encodeLockBatchRequestBody,
@@ -207,39 +215,38 @@ describe('strict order', () => {
   let cluster: Cluster;
   afterEach(() => cluster.stop());
 
-  it('keeps the queue of a key although its broker is away, where ordinary order moves it', async () => {
+  it('sends keys only to the listed queues, and keeps the queue of a key although its broker is away', async () => {
     cluster = await Cluster.start(['broker-a', 'broker-b'], {}, { orderMessageEnable: true });
     const client = await cluster.client({ pollNameServerIntervalMs: 50 });
-    const producer = client.producer({ group: 'P', sendMsgTimeoutMs: 5000 });
+    const producer = client.producer({ group: 'P', sendMsgTimeoutMs: 2000 });
     await producer.start();
     const admin = client.admin();
-    for (const topic of ['strict', 'ordinary']) await admin.topics.createOrUpdate({ topic, readQueueNums: 2, writeQueueNums: 2 });
+    await admin.topics.createOrUpdate({ topic: 'strict', readQueueNums: 2, writeQueueNums: 2 });
     const conf = new Map([
-      ['broker-a', 2],
-      ['broker-b', 2],
+      ['broker-a', 1],
+      ['broker-b', 1],
     ]);
     await admin.orderConf.set('strict', conf);
     expect(await admin.orderConf.get('strict')).toEqual(conf);
     const keys = Array.from({ length: 20 }, (_, i) => `key-${i}`);
-    const send = (topic: string, key: string) => producer.send({ topic, body: key }, { shardingKey: key });
-    const brokers = async (topic: string) =>
-      new Map(await Promise.all(keys.map(async (key) => [key, (await send(topic, key)).queue.brokerName] as const)));
-    const before = await brokers('strict');
-    expect(new Set(before.values()).size).toBe(2);
-    await brokers('ordinary');
+    /** For each key, its queue or the outcome and text of its error. */
+    const places = () =>
+      Promise.all(
+        keys.map((key) =>
+          producer.send({ topic: 'strict', body: key }, { shardingKey: key }).then(
+            ({ queue }) => `${queue.brokerName}:${queue.queueId}`,
+            ({ outcome, message }: SendFailed) => `${outcome}: ${message}`,
+          ),
+        ),
+      );
+    const before = await places();
+    expect(new Set(before)).toEqual(new Set(['broker-a:0', 'broker-b:0']));
     await cluster.stopBroker('broker-b');
-    // Once every key of the ordinary topic finds a queue, the producer has a route without the broker.
-    await eventually(async () =>
-      (await Promise.all(keys.map((key) => send('ordinary', key).catch(() => undefined)))).every(
-        (result) => result?.queue.brokerName === 'broker-a',
-      ),
-    );
-    for (const [key, brokerName] of before) {
-      if (brokerName === 'broker-a') expect((await send('strict', key)).queue.brokerName).toBe('broker-a');
-      else await expect(send('strict', key)).rejects.toMatchObject({ name: 'SendFailed', outcome: 'failed' });
-    }
+    // This error shows that the producer has a route without the broker.
+    await eventually(async () => (await places()).some((place) => place.includes('broker broker-b has no master')));
+    expect(await places()).toEqual(before.map((place): unknown => (place === 'broker-a:0' ? place : expect.stringMatching(/^failed: /))));
     await admin.orderConf.delete('strict');
     expect(await admin.orderConf.get('strict')).toBeUndefined();
-    await eventually(async () => (await Promise.all(keys.map((key) => send('strict', key).catch(() => undefined)))).every(Boolean));
+    await eventually(async () => (await places()).includes('broker-a:1'));
   });
 });
