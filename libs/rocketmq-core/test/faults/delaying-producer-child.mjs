@@ -10,7 +10,8 @@ import { bodyOf } from './numbered-body.mjs';
 const { folder, namesrvAddr, topic, brokerName, queues, first, count, stopFile, deadly, hasteMs } = JSON.parse(process.argv[2]);
 endWithParent();
 const load = loader(folder);
-const { ClientInstance, isCallRefused, isSendFailed, ResponseCode } = await load('client/index.js');
+const { ClientInstance, isCallRefused, isSendFailed } = await load('client/index.js');
+const { ResponseCode } = await load('protocol/index.js');
 const { BrokerCalls } = await load('client/instance/calls.js');
 
 const SENDERS = 16;
