@@ -96,18 +96,16 @@ const placeOf = ({ queue }: ReceivedMessage): string => `${queue.brokerName} ${q
 const numberOf = ({ keys }: ReceivedMessage): number => Number(keys.join('').split('-').pop());
 
 /** One message for each key; the n-th round has the numbers from 8 n. @returns for each key whether it was taken */
-async function sendRound(party: Party, topic: string, round: number): Promise<readonly boolean[]> {
-  const taken: boolean[] = [];
-  for (const at of shardingKeys.keys()) {
-    const sending = party.send({ topic, prefix: 'm', first: round * shardingKeys.length + at, shardingKeys });
-    taken.push(
-      await sending.then(
+function sendRound(party: Party, topic: string, round: number): Promise<readonly boolean[]> {
+  // All at once, because our client waits for the broker of a key until the send times out.
+  return Promise.all(
+    shardingKeys.map((_key, at) =>
+      party.send({ topic, prefix: 'm', first: round * shardingKeys.length + at, shardingKeys }).then(
         () => true,
         () => false,
       ),
-    );
-  }
-  return taken;
+    ),
+  );
 }
 
 describe.each([
@@ -190,12 +188,14 @@ describe.each([
     const expected = cases.map(({ places }) => places.map((place) => place.startsWith(brokerNames[0])));
     for (const [at, { party, strict, loose }] of cases.entries()) {
       await routeTo(strict, 1);
-      // Where nothing is said about the order, keys move as soon as the client has heard of it.
-      await eventually(
-        'every key at the broker that is left',
-        () => sendRound(party, loose, 1),
-        (taken) => taken.every(Boolean),
-      );
+      // Where nothing is said about the order, Java moves the keys as soon as it has heard of the outage. Our client never moves them.
+      if (party instanceof OurParty) expect(await sendRound(party, loose, 1)).toEqual(expected[at]);
+      else
+        await eventually(
+          'every key at the broker that is left',
+          () => sendRound(party, loose, 1),
+          (taken) => taken.every(Boolean),
+        );
       expect(await sendRound(party, strict, 1)).toEqual(expected[at]);
       expect(new Set(expected[at])).toEqual(new Set([true, false]));
     }
