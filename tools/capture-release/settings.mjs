@@ -35,12 +35,12 @@ function variantsOf(table) {
 
 /** @returns the text of each file to keep, by its name */
 export async function settingsOf(clone) {
-  const [{ managementSettings }, { replicaSettings }, { namesrvSettings }] = await Promise.all(
+  const [{ managementSettings }, { brokerSettings }, { namesrvSettings }] = await Promise.all(
     ['service', 'broker', 'namesrv'].map((path) => loadCore(clone, `${path}/index`)),
   );
   const files = new Map();
   const folder = mkdtempSync(join(tmpdir(), 'settings-'));
-  for (const [name, table] of Object.entries({ broker: replicaSettings, namesrv: namesrvSettings })) {
+  for (const [name, table] of Object.entries({ broker: brokerSettings, namesrv: namesrvSettings })) {
     files.set(`${name}.defaults.properties`, (await runProgram(clone, name, ['-p'])).text);
     for (const [at, text] of variantsOf({ ...table, ...managementSettings(0) }).entries()) {
       const path = join(folder, 'server.conf');

@@ -29,7 +29,7 @@ async function runPrograms(path, namesrvAddr) {
   assert.match(await run(`${rocketmq}-console`, ['--help'], options), /--namesrvAddr/);
   assert.equal((await whileRunning([rocketmq, 'console', '--port', '0'], options, fetchPageAndStop)).end, 0);
   await assert.rejects(run(rocketmq, ['dev', '--temporary'], options), /rocketmq dev: the rocketmq-server package is not installed/);
-  await assert.rejects(run(rocketmq, ['serve', '--help'], options), /rocketmq serve: the rocketmq-broker package is not installed/);
+  await assert.rejects(run(rocketmq, ['serve', '--help'], options), /rocketmq serve: the rocketmq-server package is not installed/);
 }
 
 /** @param path a project with rocketmq-console @returns a line for the log */

@@ -32,13 +32,8 @@ export interface RunningConsole {
 }
 
 /** Serves the console on a port. @throws InvalidInput; OperationFailed when the port cannot be opened */
-export async function startConsole({
-  host = DEFAULT_HOST,
-  port = DEFAULT_PORT,
-  allowAnonymous,
-  requiresLogin = false,
-  ...options
-}: StartOptions): Promise<RunningConsole> {
+export async function startConsole(given: StartOptions): Promise<RunningConsole> {
+  const { host = DEFAULT_HOST, port = DEFAULT_PORT, allowAnonymous, requiresLogin = false, ...options } = given;
   if (!Number.isInteger(port) || port < 0 || port > 65_535) throw new InvalidInput('port', 'port must be an integer from 0 to 65535');
   if (host === '') throw new InvalidInput('host', 'host must not be empty');
   const isTrusted = switchOption('allowAnonymous', allowAnonymous, false) || isLoopback(host);

@@ -92,8 +92,9 @@ describe('a name server that has missed changes of KV settings', () => {
     await put(server, 'own', 'kept');
     await server.stop(0);
     // Changes are ordered by the millisecond, and the time of a test can stand still.
-    const stoppedAt = Date.now();
-    await eventually(() => Date.now() > stoppedAt);
+    const clock = new SystemClock();
+    const stoppedAt = clock.now();
+    await eventually(() => clock.now() > stoppedAt);
     await put(peer, 'changed', 'new');
     await put(peer, 'added', 'new');
     await ask(peer, DeleteKvConfig, { namespace: 'any', key: 'deleted' });

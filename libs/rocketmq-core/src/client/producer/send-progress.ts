@@ -28,7 +28,7 @@ export interface SendHints {
   readonly orderKey?: string | undefined;
   /** What the request holds in the send queue. Default: one send with the body of the payload. @internal */
   readonly room?: Room | undefined;
-  /** Runs before each attempt of a request that may wait, so that a restarted broker can pass the reply on. @internal */
+  /** Runs before each attempt of a request that may wait, so that a restarted broker can pass the reply on. */
   readonly beforeRequest?: ((hasWaited: boolean) => Promise<void>) | undefined;
 }
 
