@@ -21,5 +21,5 @@ for (const load of [(name) => import(name), createRequire(import.meta.url)]) {
   const error = await template.send('no topic has this name', 1).catch((cause) => cause);
   await connection.close();
   assert.equal(error.constructor, InvalidInput);
-  assert.match(error.stack, /at (async )?(RocketMQTemplate|\w+)\.\w+ \(.*nest-rocketmq.*\.js:\d+:\d+\)/);
+  assert.match(error.stack, /at (async )?(RocketMQTemplate|\w+)\.\w+ \(.*(nest-rocketmq|rocketmq-core).*\.js:\d+:\d+\)/);
 }
