@@ -88,9 +88,12 @@ export function* findInCode(dialect: DialectName, text: string, pattern: string)
   }
 }
 
-/** The position of the first word. A repeated group would overflow the stack of the regular expression engine on a long text. */
+/**
+ * The position of the first word. On a long text, an unbounded greedy repetition would overflow the stack of the regular expression engine once V8
+ * has stopped optimizing expressions, as it does in a process with much compiled code.
+ */
 export function startOf(text: string): number {
-  const skipped = /[\s(;]+|(?:--|#)[^\n]*|\/\*[^]*?\*\//y;
+  const skipped = /[\s(;]{1,1024}|(?:--|#)[^\n]*?(?:\n|$)|\/\*[^]*?\*\//y;
   let start = 0;
   while (skipped.test(text)) start = skipped.lastIndex;
   return start;

@@ -64,9 +64,10 @@ describe.each(['postgres', 'mysql'] as const)('the examination of odd %s stateme
     }
   });
 
-  it('does not overflow the stack on 10 MB of spaces or on a literal of 10 MB', () => {
+  it('does not overflow the stack on 10 MB of spaces, or on a comment or a literal of 10 MB', () => {
     const spaces = ' '.repeat(10_000_000);
     expect(parseStatement(dialect, `${spaces}COMMIT`).kind).toBe('commit');
+    expect(parseStatement(dialect, `--${spaces}\nCOMMIT`).kind).toBe('commit');
     expect(callsOf(dialect, { text: `SELECT E'${spaces}', lastval(), row_count()`, values: [] })).toHaveLength(1);
   });
 });
