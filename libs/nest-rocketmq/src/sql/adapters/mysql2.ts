@@ -5,7 +5,7 @@ import { InvalidInput } from 'rocketmq-core/client';
 import { isSameObject } from '../../common/proxies.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
-import { SESSION_RESET } from '../base/statement-classifier.js';
+import { PREPARATION, SESSION_RESET } from '../base/statement-classifier.js';
 import {
   beginStatements,
   called,
@@ -86,7 +86,7 @@ function viewOf(connection: MySqlDriverConnection, participant: Participant, poo
       });
     // The driver caches prepared statements by their text, so `execute` finds this one again.
     const members = { execute: (...args: unknown[]) => execute(statement, ...args) };
-    participant.run('SELECT', send).then((prepared = {}) => callback(null, overlay(prepared, members)), callback);
+    participant.run(PREPARATION, send).then((prepared = {}) => callback(null, overlay(prepared, members)), callback);
   };
   const resetting =
     (name: 'changeUser' | 'reset', countMax: number) =>

@@ -31,6 +31,9 @@ export interface Statement {
 /** Stands for `changeUser` and `reset`, which are commands of MySQL's protocol. Both roll the transaction back. */
 export const SESSION_RESET = 'RESET CONNECTION';
 
+/** Stands for the command of MySQL's protocol that prepares a statement. It takes its turn as a read does, but reads no rows. */
+export const PREPARATION = 'SELECT';
+
 type Rules = readonly (readonly [RegExp, StatementKind])[];
 
 const COMMON: Rules = [
@@ -137,6 +140,10 @@ export const changesSession = ({ kind, head }: Statement): boolean =>
 export const takesLock = ({ kind }: Statement, text: string): boolean =>
   kind === 'read' &&
   /\bFOR\s+((NO\s+)?KEY\s+)?(UPDATE|SHARE)\b|\bLOCK\s+IN\s+SHARE\b|\bGET_LOCK\b|\bpg_(try_)?advisory_\w*lock/i.test(text);
+
+/** Whether the statement reads rows from the snapshot of its transaction, which it takes if there is none yet. */
+export const usesSnapshot = (statement: Statement, text: string): boolean =>
+  statement.kind === 'read' && text !== PREPARATION && !takesLock(statement, text);
 
 /** Whether the statement locks rows that other code can already see. */
 export function locksRows(statement: Statement, text: string): boolean {

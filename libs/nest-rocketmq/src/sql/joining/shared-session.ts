@@ -6,7 +6,7 @@ import type { InnerTransactions } from './transaction-control.js';
 import type { ServerSession } from './server-session.js';
 import { affectsResults, callsOf, mayConcernSession, settingsOf, type Setting } from './session-effects.js';
 import { aftermathOf } from './statement-errors.js';
-import { takesLock } from '../base/statement-classifier.js';
+import { usesSnapshot } from '../base/statement-classifier.js';
 import type { TransactionState } from '../../unit-of-work/transaction-state.js';
 
 const REFUSALS = {
@@ -153,7 +153,7 @@ export class SharedSession {
   }
 
   private async checkSnapshot(access: Access, { hasLock, hasOldSnapshot }: InnerTransaction): Promise<void> {
-    const mayBeStale = hasLock && hasOldSnapshot && access.kind === 'read' && !takesLock(access, access.text);
+    const mayBeStale = hasLock && hasOldSnapshot && usesSnapshot(access, access.text);
     if (mayBeStale && (await this.server.isolation()) === 'REPEATABLE READ') this.refuse('oldSnapshot');
   }
 
