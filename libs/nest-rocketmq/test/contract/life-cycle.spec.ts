@@ -274,11 +274,11 @@ describe('the life of an application', () => {
     /** @returns how the message of a listener under a global guard ended */
     async function ended(topic: string, start: (App: Type) => Promise<INestApplicationContext | undefined>, globalEnhancers?: boolean) {
       await testing.createTopic(topic, 1);
-      const called = signal<string>();
+      let calls = 0;
       class Listens {
         @RocketMQListener({ topic, group: topic, ...from, ...(globalEnhancers === undefined ? {} : { globalEnhancers }) })
         take() {
-          called.fire('called');
+          calls += 1;
         }
       }
       const onProvider = topic.startsWith('provider');
@@ -292,10 +292,8 @@ describe('the life of an application', () => {
       class App {}
       const app = await start(App);
       await send(topic, 1);
-      const how = await Promise.race([
-        called.fired,
-        testing.waitFor(`%DLQ%${topic}`, () => true, { timeoutMs: 30_000 }).then(() => 'denied'),
-      ]);
+      await testing.drain();
+      const how = calls > 0 ? 'called' : await testing.waitFor(`%DLQ%${topic}`, () => true, { timeoutMs: 30_000 }).then(() => 'denied');
       await app?.close();
       return how;
     }
