@@ -38,5 +38,5 @@ async function compile(root: string, name: string, { nest, coreUrl }: { readonly
   });
   const target = join(nest, name.replace(/ts$/, 'js'));
   await mkdir(dirname(target), { recursive: true });
-  await writeFile(target, code.replaceAll(/(['"])rocketmq-core\/([a-z-]+)\1/g, `'${coreUrl}/$2/index.js'`));
+  await writeFile(target, code.replaceAll(/(['"])rocketmq-core\/(?:internal\/)?([a-z-]+)\1/g, `'${coreUrl}/$2/index.js'`));
 }
