@@ -37,7 +37,7 @@ async function secondsAfter(fault, type, url, topic) {
   let left = ORDERS;
   const done = new Promise((resolve) => (ended = ({ fate }) => fate === 'consumed' && (left -= 1) === 0 && resolve()));
   const app = await application(
-    { defaults: '0.6', namesrvAddr: broker.namesrvAddr, observers: [{ ended }] },
+    { namesrvAddr: broker.namesrvAddr, observers: [{ ended }] },
     { adapter: nest.typeOrmAdapter(source), isolationLevel: 'READ COMMITTED', createTables: true },
   );
   await createTopic(app, topic, 1);

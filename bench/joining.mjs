@@ -23,19 +23,18 @@ const { values } = parseArgs({
 const [saves, messages, rounds] = [values.saves, values.messages, values.rounds].map(Number);
 const [SLOW_MS, SLOW_MESSAGES, REQUEST_PAUSE_MS, HOUR_MS] = [200, 4, 10, 3_600_000];
 const numbers = (count) => [...Array(count).keys()];
-const recommended = { connection: { defaults: '0.6' }, idempotent: {} };
 const Account = new EntitySchema({
   name: 'accounts',
   columns: { id: { type: 'int', primary: true, generated: true }, balance: { type: 'int' } },
 });
 
 /** Starts an application with a pool of its own. `deliver` measures one delivery of each message, and counts those that fail. */
-async function startSide(server, topic, { connection, database, idempotent }) {
+async function startSide(server, topic, { database, idempotent }) {
   const source = await new DataSource({ type: server.type, url: server.url, entities: [Account], synchronize: true }).initialize();
   const accounts = source.getRepository(Account);
   let running;
   const app = await application(
-    { ...connection, namesrvAddr: broker.nameServer, observers: [{ ended: (report) => running.ended(report) }] },
+    { namesrvAddr: broker.nameServer, observers: [{ ended: (report) => running.ended(report) }] },
     { ...database, adapter: nest.typeOrmAdapter(source), createTables: true, relay: false, transactionTimeoutMs: HOUR_MS },
   );
   app.useLogger(false);
@@ -102,7 +101,7 @@ async function saveMany({ accounts, deliver }, repeat, count) {
 
 async function measureSaves(sides) {
   const rows = [];
-  const withLarge = { ...sides, [`defaults, with ${whole(10 * saves)}`]: { ...sides.defaults, count: 10 * saves } };
+  const withLarge = { ...sides, [`idempotent, with ${whole(10 * saves)}`]: { ...sides.idempotent, count: 10 * saves } };
   for (const [order, repeat] of Object.entries(orders)) {
     const measure = (side, isWarmUp) => saveMany(side, repeat, isWarmUp ? saves : (side.count ?? saves));
     rows.push(...(await compare(`${whole(saves)} ${order}`, withLarge, measure, ['saveMs', 'ms', 'cpuMs'])));
@@ -148,12 +147,11 @@ async function measureLevels(sides) {
   ];
 }
 
-const joining = { database: { joinTransactions: true }, idempotent: {} };
 const levels = Object.fromEntries(
-  ['READ COMMITTED', 'SERIALIZABLE'].map((isolationLevel) => [isolationLevel, { ...recommended, database: { isolationLevel } }]),
+  ['READ COMMITTED', 'SERIALIZABLE'].map((isolationLevel) => [isolationLevel, { idempotent: {}, database: { isolationLevel } }]),
 );
 const parts = {
-  saves: () => withSides('postgres', { plain: {}, joinTransactions: joining, defaults: recommended }, measureSaves),
+  saves: () => withSides('postgres', { plain: {}, idempotent: { idempotent: {} } }, measureSaves),
   levels: () => withSides('mysql', { plain: {}, ...levels }, measureLevels),
 };
 

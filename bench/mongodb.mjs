@@ -29,7 +29,7 @@ async function measure(side, round) {
   const done = new Promise((resolve) => (finish = resolve));
   const sent = ({ errors }) => (left -= errors.filter((error) => error === undefined).length) === 0 && finish();
   const app = await application(
-    { defaults: '0.6', namesrvAddr: broker.namesrvAddr, observers: [{ sent }] },
+    { namesrvAddr: broker.namesrvAddr, observers: [{ sent }] },
     { adapter: nest.mongooseAdapter(connection), createTables: true, ...(side === 'plain' && { relay: false }) },
   );
   const template = app.get(nest.RocketMQTemplate);

@@ -61,7 +61,7 @@ async function withShop(dialect, url, work) {
   const pid = parseInt(readFileSync(await dialect.pidFile(pool), 'utf8'), 10);
   const stored = { orders: [], bursts: [] };
   const sent = ({ topic, errors }) => errors[0] === undefined && stored[topic]?.push(performance.now());
-  const connection = { namesrvAddr: first.nameServer, defaults: '0.6', observers: [{ sent }] };
+  const connection = { namesrvAddr: first.nameServer, observers: [{ sent }] };
   const app = await application(connection, { adapter: dialect.adapter(pool), createTables: true });
   const [database, template] = [app.get(nest.RocketMQDatabase), app.get(nest.RocketMQTemplate)];
   const { topics } = (await app.get(nest.RocketMQConnection).start()).admin();

@@ -6,7 +6,7 @@ import { ClientsModule, Ctx, EventPattern, NatsRecordBuilder, Payload, RmqRecord
 import { lastValueFrom } from 'rxjs';
 import { consumer, decorate, headersOf, producer, serve } from './load.mjs';
 
-const { name, role, address, listener, library } = JSON.parse(process.argv[2]);
+const { name, role, address, listener, library, buildOptions } = JSON.parse(process.argv[2]);
 const quiet = { logger: ['error', 'warn'], abortOnError: false };
 const TOPIC = 'bench';
 /** Unacknowledged messages of a consumer, equal for all transports. */
@@ -96,7 +96,7 @@ async function ourConsumer() {
   // `consumeMessageBatchMaxSize` stays 1: each message has its own call.
   decorate(Listens, 'take', RocketMQListener({ topic: TOPIC, group: 'bench', consumeFrom: 'first', concurrency: PREFETCH, ...listener }));
   class App {}
-  Module({ imports: [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: address })], providers: [Listens] })(App);
+  Module({ imports: [RocketMQModule.forRoot({ ...buildOptions, namesrvAddr: address })], providers: [Listens] })(App);
   return { app: await NestFactory.createApplicationContext(App, quiet), load };
 }
 
@@ -104,7 +104,7 @@ async function ourProducer() {
   const { RocketMQModule, RocketMQTemplate } = await import(library);
   class App {}
   Module({
-    imports: [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: address, producer: name === 'autoBatch' ? { autoBatch: true } : {} })],
+    imports: [RocketMQModule.forRoot({ ...buildOptions, namesrvAddr: address, producer: name === 'autoBatch' ? { autoBatch: true } : {} })],
   })(App);
   const app = await NestFactory.createApplicationContext(App, quiet);
   const template = app.get(RocketMQTemplate);

@@ -5,6 +5,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { optionsForBuild } from '../kit/build-options.mjs';
 import { argsOf } from '../kit/contestants.mjs';
 import { inRotation, methodFlags, methodOf, methodText, V8_FLAGS, warmUpAll } from '../kit/method.mjs';
 import { cpuSeconds, watchMemory } from '../kit/processes.mjs';
@@ -50,7 +51,12 @@ function family(pid) {
 async function start(name, stack) {
   const { address, processes, stop } = await stack.server(temporaryFolder(tmpdir()), stack);
   cleanUps.push(stop ?? (() => Promise.all(processes.map((server) => server.kill()))));
-  const settings = { name, address, listener: stack.listener, library: stack.clone && copyLibraries(stack.clone) };
+  const settings = {
+    name,
+    address,
+    listener: stack.listener,
+    ...(stack.clone && { library: copyLibraries(stack.clone), buildOptions: optionsForBuild(stack.clone) }),
+  };
   const consumer = await startApplication(stack.program, { ...settings, role: 'consumer' }, cleanUps, execArgv);
   const producer = await startApplication(stack.program, { ...settings, role: 'producer' }, cleanUps, execArgv);
   const transfer = async (turn) => {

@@ -2,6 +2,7 @@
 import 'reflect-metadata';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { optionsForBuild } from '../../kit/build-options.mjs';
 import { decorate } from '../load.mjs';
 import { BATCH_SIZE, listenersAfter } from './workload.mjs';
 
@@ -29,7 +30,7 @@ export async function start({ clone, namesrvAddr, firstTopic, isBatch }, { adapt
     return Listener;
   });
   const imports = [
-    nest.RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr }),
+    nest.RocketMQModule.forRoot({ ...optionsForBuild(clone), namesrvAddr }),
     nest.RocketMQDatabaseModule.forRoot({ adapter: adapterOf(nest), createTables: true }),
   ];
   const app = await NestFactory.createApplicationContext({ module: class App {}, imports, providers }, { logger: ['error', 'warn'] });
