@@ -10,7 +10,7 @@ import { conflicts, slowListeners } from './contention.suite.js';
 import { checkRaces, keyRaces, relayRaces } from './dialect.suite.js';
 import { driver, prisma, type Library, type OpenLibrary } from './libraries.js';
 import { librariesOn, testedLibraries, type Selection } from './matrix.js';
-import { delayContract, orderContract, outboxFailures, outboxLimits, outboxVolumes, sharedOutbox } from './outbox.suite.js';
+import { batchLimit, delayContract, orderContract, outboxFailures, outboxLimits, outboxVolumes, sharedOutbox } from './outbox.suite.js';
 import { relayContract } from './relay.suite.js';
 import { sqlBackend } from './sql-backend.suite.js';
 import { execute, numbers, Service } from './service.js';
@@ -141,6 +141,7 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
     auditLoad(world);
     const runsOn = (inCi: typeof dialect) => isLong || dialect === inCi;
     if (runsOn('postgres')) outboxLimits(world);
+    if (runsOn('postgres')) batchLimit(world);
     if (runsOn('mysql')) outboxFailures(world);
     if (isLong) outboxVolumes(world);
     // These wait for real timeouts, which are longest with MySQL.
