@@ -22,10 +22,6 @@ const adapter: DatabaseAdapter<unknown> = url.startsWith('mysql')
   ? mysql2Adapter(createPool(url))
   : pgAdapter(new pg.Pool({ connectionString: url }));
 
-/** Needs a second connection when it is called in a transaction. */
-const isStored = (id: number) =>
-  adapter.transaction(async (tx) => rowsOf(await adapter.query(tx, `SELECT id FROM transfers WHERE id = ${id}`, [])).length > 0);
-
 @Injectable()
 class Bank {
   constructor(
@@ -35,9 +31,9 @@ class Bank {
 
   async debit(id: number): Promise<void> {
     const { from, amount } = transferOf(id);
-    if (await isStored(id)) return;
+    if (await this.isStored(id)) return;
     await this.database.sendInTransaction({ destination: 'debited', payload: id }, async () => {
-      if (await isStored(id)) throw new Error('a killed process has committed it meanwhile');
+      if (await this.isStored(id)) throw new Error('a killed process has committed it meanwhile');
       await this.query(`INSERT INTO transfers VALUES (${id})`);
       await this.query(`UPDATE accounts SET balance = balance - ${amount} WHERE id = ${from}`);
     });
@@ -48,7 +44,7 @@ class Bank {
   @RocketMQListener({ topic: 'debited', group: 'clearing', consumeFrom: 'first' })
   async clear(id: number): Promise<void> {
     const { to } = transferOf(id);
-    await isStored(id);
+    await this.isStored(id);
     await this.query(`UPDATE accounts SET cleared = cleared + 1 WHERE id = ${to}`);
     const [row] = rowsOf<{ cleared: number }>(await this.query(`SELECT cleared FROM accounts WHERE id = ${to}`));
     await this.outbox.add(this.database.current(), 'cleared', { id, turn: row?.cleared }, { shardingKey: String(to) });
@@ -65,6 +61,12 @@ class Bank {
     const { to, amount } = transferOf(id);
     await this.query(`UPDATE accounts SET balance = balance + ${amount} WHERE id = ${to}`);
     await this.query(`INSERT INTO credits (id, turn) VALUES (${id}, ${turn})`);
+  }
+
+  /** Needs a second connection when it is called in a transaction. */
+  private isStored(id: number): Promise<boolean> {
+    const read = async (tx: unknown) => rowsOf(await adapter.query(tx, `SELECT id FROM transfers WHERE id = ${id}`, [])).length > 0;
+    return this.database.outside(() => adapter.transaction(read));
   }
 
   private query(text: string): PromiseLike<unknown> {

@@ -32,7 +32,7 @@ class Bank {
     );
   }
 
-  /** Opens its own transaction, and uses a repository inside it. */
+  /** Opens its own transaction, and writes through its manager. */
   @Idempotent()
   @RocketMQListener({ topic: 'debited', group: 'clearing', consumeFrom: 'first' })
   async clear(id: number): Promise<void> {
@@ -40,7 +40,7 @@ class Bank {
     await source.transaction(async (manager) => {
       const account = await manager.findOneOrFail(Account, { where: { id: to }, lock: { mode: 'pessimistic_write' } });
       const turn = account.cleared + 1;
-      await accounts.update(to, { cleared: turn });
+      await manager.update(Account, to, { cleared: turn });
       await this.outbox.add(manager, 'cleared', { id, turn }, { shardingKey: String(to) });
     });
   }
@@ -72,4 +72,4 @@ class Bank {
 /** The process may start while the database is down. `TypeOrmModule` tries again too. */
 const connect = (): Promise<unknown> => source.initialize().catch(() => pause(200).then(connect));
 
-void connect().then(() => runBank(Bank, { adapter: typeOrmAdapter(source), joinTransactions: true }));
+void connect().then(() => runBank(Bank, { adapter: typeOrmAdapter(source) }));
