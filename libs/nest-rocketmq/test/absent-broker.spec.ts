@@ -10,9 +10,7 @@ it('an application that starts while the broker of a topic is away neither creat
   const { topics } = (await cluster.client()).admin();
   await topics.createOrUpdate({ topic: 'parcels' }, { brokerName: 'b' });
   await cluster.stopBroker('b');
-  const imports = [
-    RocketMQModule.forRoot({ namesrvAddr: cluster.namesrvAddr, defaults: '0.6', ensureTopics: 'create', topics: ['parcels'] }),
-  ];
+  const imports = [RocketMQModule.forRoot({ namesrvAddr: cluster.namesrvAddr, ensureTopics: 'create', topics: ['parcels'] })];
   const app = await Test.createTestingModule({ imports }).compile();
   try {
     await app.init();

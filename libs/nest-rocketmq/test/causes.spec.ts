@@ -10,7 +10,6 @@ describe('the cause of a message', () => {
   let template: RocketMQTemplate;
   beforeEach(async () => {
     const root = RocketMQTestingModule.forRoot({
-      options: { defaults: '0.6' },
       standInDatabase: true,
       topics: ['first', 'second', 'third'],
     });

@@ -49,7 +49,7 @@ describe('the guide for users of @nestjs/event-emitter', () => {
   });
 
   async function start(...listeners: Type[]) {
-    const imports = [RocketMQTestingModule.forRoot({ testing, standInDatabase: true, options: { defaults: '0.6' } })];
+    const imports = [RocketMQTestingModule.forRoot({ testing, standInDatabase: true })];
     const ignore = () => undefined;
     const app = await Test.createTestingModule({ imports, providers: [EventEmitter2, ...listeners] })
       .setLogger({ log: ignore, warn: ignore, error: (text: string) => errors.add(text) })
@@ -111,7 +111,7 @@ describe('the guide for users of @nestjs/event-emitter', () => {
     };
     let servers = await EmbeddedRocketMQ.start(options);
     const { namesrvAddr } = servers;
-    const imports = [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr, ensureTopics: 'create', waitForBrokerMs: 60_000 })];
+    const imports = [RocketMQModule.forRoot({ namesrvAddr, ensureTopics: 'create', waitForBrokerMs: 60_000 })];
     const app = await Test.createTestingModule({ imports, providers: [EventEmitter2, Audit] }).compile();
     try {
       app.useLogger(false);

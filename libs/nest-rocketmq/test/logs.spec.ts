@@ -177,30 +177,6 @@ describe('the log of an application', () => {
   });
 });
 
-it('warns at the start of a handlerTimeoutMs that is not positive', async () => {
-  const timed = (tag: string, handlerTimeoutMs: number) =>
-    RocketMQListener({ topic: 'timed', group: 'timed', selector: { tag }, handlerTimeoutMs });
-  @Injectable()
-  class Timed {
-    @timed('zero', 0)
-    zero() {}
-    @timed('unset', NaN)
-    unset() {}
-    @timed('valid', 1)
-    valid() {}
-  }
-  @Module({ imports: [RocketMQTestingModule.forRoot({ topics: ['timed'] })], providers: [Timed] })
-  class App {}
-  const warnings: string[] = [];
-  const logger: LoggerService = { log: () => undefined, error: () => undefined, warn: (text) => void warnings.push(String(text)) };
-  const app = await NestFactory.createApplicationContext(App, { logger, abortOnError: false });
-  await app.close();
-  expect(warnings.filter((text) => text.includes('handlerTimeoutMs'))).toEqual([
-    expect.stringContaining('Timed.zero has handlerTimeoutMs set to 0'),
-    expect.stringContaining('Timed.unset has handlerTimeoutMs set to NaN'),
-  ]);
-});
-
 it('does not announce a dead letter for a call that the shutdown aborted', async () => {
   const running = signal();
   @Injectable()

@@ -43,7 +43,7 @@ async function start(broker: RocketMQTestingOptions, { orderly, ...listener }: L
     }
   }
   const run = async (...providers: (typeof Reminders)[]) => {
-    const imports = [RocketMQTestingModule.forRoot({ testing, standInDatabase: true, options: { defaults: '0.6' } })];
+    const imports = [RocketMQTestingModule.forRoot({ testing, standInDatabase: true })];
     const app = await (await Test.createTestingModule({ imports, providers }).compile()).init();
     cleanups.push(() => app.close());
     return app;

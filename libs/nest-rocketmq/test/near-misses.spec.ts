@@ -152,7 +152,7 @@ describe('near misses', () => {
   });
 
   it('refuses a payload that its receiver would reject, whichever codec encodes it', async () => {
-    const sender = await start([], { defaults: '0.6' });
+    const sender = await start([]);
     const template = sender.get(RocketMQTemplate);
     const payload = { at: new Date(0) };
     await expect(template.send(topics.strict, payload)).rejects.toThrow('z.coerce.date()');

@@ -277,7 +277,7 @@ it('reports a request and all local listeners of its event, under the id of the 
       await begun.atLeast(3);
     }
   }
-  const options = { namesrvAddr: cluster.embedded.namesrvAddr, defaults: '0.6' };
+  const options = { namesrvAddr: cluster.embedded.namesrvAddr };
   const imports = [microservices.ClientsModule.register([{ name: 'bus', customClass: RocketMQClient, options }])];
   const { app, snapshots, complaints } = await start({ imports, providers: [Billing], controllers: [Shipping, Orders] });
   await (await fetch(await app.getUrl(), { method: 'POST', headers: { 'x-request-id': 'request-1', connection: 'close' } })).text();

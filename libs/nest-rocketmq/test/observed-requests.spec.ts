@@ -8,7 +8,7 @@ import { failure, onEvent, onRequest, PatternApps, seen, SOON } from './pattern-
 const apps = new PatternApps();
 
 async function started(controller: Type) {
-  const service = await apps.started({ controllers: [controller] }, { defaults: '0.6' });
+  const service = await apps.started({ controllers: [controller] });
   const ends = new Arrivals<string>();
   service.connection.observers.add({ ended: ({ end }) => ends.add(end) });
   return { ...service, ends };

@@ -7,7 +7,6 @@ import { Arrivals } from './listening.js';
 import { onEvent, PatternApps } from './pattern-apps.js';
 
 const apps = new PatternApps();
-const defaults = '0.6';
 const consumeFrom = 'first';
 const connect = (app: INestApplication) => app.connectMicroservice({ strategy: app.get(RocketMQServer) });
 
@@ -41,7 +40,7 @@ describe('a group with listeners on a provider and a controller', () => {
         seen.add(tag);
       }
     }
-    const app = await apps.created({ providers: [Loans], controllers: [Returns] }, { ...options, defaults });
+    const app = await apps.created({ providers: [Loans], controllers: [Returns] }, options);
     await sendBacklog(app, topic, ['returned', 'lent']);
     return { app, seen, audited, state: () => app.get(RocketMQListenerRegistry).get('Loans.lend')?.state };
   }
@@ -109,7 +108,7 @@ describe('a group with listeners on a provider and a controller', () => {
         seen.add(tag);
       }
     }
-    const app = await apps.created({ providers: [Loans], controllers: [Returns] }, { defaults });
+    const app = await apps.created({ providers: [Loans], controllers: [Returns] });
     await sendBacklog(app, topic, ['returned', 'lent']);
     connect(app);
     if (topic === 'before') await app.startAllMicroservices();
@@ -134,7 +133,7 @@ describe('a group with listeners on a provider and a controller', () => {
 describe('tags that are registered at run time', () => {
   const tags = ['a', 'b', 'c'];
   async function registered(topic: string, autoStart: boolean) {
-    const { app } = await apps.started({}, { defaults });
+    const { app } = await apps.started({});
     await sendBacklog(app, topic, tags);
     const [registry, seen] = [app.get(RocketMQListenerRegistry), new Arrivals<string>()];
     const listener = { topic, group: topic, autoStart, consumeFrom, handler: (tag: string) => seen.add(tag) } as const;
@@ -165,7 +164,7 @@ it('warns once about a pattern that a process receives but has no handler for', 
     }
   }
   await apps.testing.createTopic('books', 1);
-  const { client } = await apps.started({ controllers: [Books] }, { defaults });
+  const { client } = await apps.started({ controllers: [Books] });
   for (const pattern of ['books:lost', 'books:lost', 'books']) await lastValueFrom(client.emit(pattern, 1));
   await eventually(() => isHandled);
   expect(apps.warnings).toEqual([expect.stringMatching(/is skipping messages in books:lost.*'literal-pattern'/)]);

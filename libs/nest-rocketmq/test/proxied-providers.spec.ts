@@ -59,7 +59,7 @@ describe('an application whose providers are proxies', () => {
   });
 
   it('does not end the process for a send that nobody awaits and whose transaction has failed', async () => {
-    await start({ imports: [RocketMQTestingModule.forRoot({ standInDatabase: true, options: { defaults: '0.6' } })] });
+    await start({ imports: [RocketMQTestingModule.forRoot({ standInDatabase: true })] });
     const [database, template, refusal] = [app.get(RocketMQDatabase), app.get(RocketMQTemplate), new Error('out of stock')];
     const failed = signal();
     let sent: Promise<unknown> | undefined;

@@ -110,7 +110,7 @@ describe('the recipes', () => {
   });
 
   it('run: a changed payload is sent as given, and arrives in its new form', async () => {
-    const imports = [RocketMQTestingModule.forRoot({ topics: ['payments'], options: { defaults: '0.6' } })];
+    const imports = [RocketMQTestingModule.forRoot({ topics: ['payments'] })];
     const app = await (await Test.createTestingModule({ imports, providers: [Ledger] }).compile()).init();
     const payloads = [
       { id: 'old', euros: 19.99 },
@@ -126,7 +126,7 @@ describe('the recipes', () => {
 
   it('run: a root module starts without a broker, and with a fake template', async () => {
     const namesrvAddr = `127.0.0.1:${await freeListenPort()}`;
-    const imports = [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr, startup: 'background' })];
+    const imports = [RocketMQModule.forRoot({ namesrvAddr, startup: 'background' })];
     const app = await Test.createTestingModule({ imports, providers: [OrdersController] })
       .overrideProvider(RocketMQTemplate)
       .useValue({ send: () => ({ messageId: 'fake' }) })

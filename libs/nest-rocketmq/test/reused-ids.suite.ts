@@ -75,7 +75,7 @@ export function reusedIds(start: () => Promise<ReusedIdScene>): void {
     expect([handled, warned('their properties differ')]).toEqual([['a'], true]);
   });
 
-  it('shares its keys with processes of 0.4.0, which store no fingerprint', async () => {
+  it('shares its keys with callers that store no fingerprint', async () => {
     const scene = await start();
     const old = (group: string) => scene.store.run({ group, key: ID, ttlMs: 60_000, leaseMs: 60_000 }, () => Promise.resolve());
     expect(await old(scene.topic)).toBe('ran');

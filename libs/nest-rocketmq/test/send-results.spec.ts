@@ -53,7 +53,7 @@ beforeAll(async () => {
     topics: ['seats', 'refunds', 'tickets'],
     broker: { autoCreateTopicEnable: false },
     standInDatabase: true,
-    options: { defaults: '0.6', producer: { group: 'theatre' } },
+    options: { producer: { group: 'theatre' } },
   });
   app = await Test.createTestingModule({ imports: [module], providers: [Refunds, Ushers] }).compile();
   app.useLogger(false);

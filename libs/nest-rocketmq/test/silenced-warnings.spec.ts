@@ -64,7 +64,7 @@ class Listeners {
 async function warningsWith(silencedWarnings: Names): Promise<string[]> {
   const warnings: string[] = [];
   const logger = { log: () => undefined, error: () => undefined, warn: (text: unknown) => void warnings.push(String(text)) };
-  const options = { defaults: '0.6', defaultGroup: 'shop', producer: { group: 'shop' }, silencedWarnings } as const;
+  const options = { defaultGroup: 'shop', producer: { group: 'shop' }, silencedWarnings } as const;
   const imports = [
     RocketMQTestingModule.forRoot({ topics: ['parcels', 'refunds', 'settings', 'secrets'], standInDatabase: true, options }),
   ];

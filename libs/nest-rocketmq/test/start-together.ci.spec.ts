@@ -45,7 +45,7 @@ describe('the start of many groups', () => {
 
   async function compile(providers: Type[], options: RocketMQModuleOptions = {}) {
     const remote = cluster.remote((code) => requests.push(code));
-    const imports = [RocketMQModule.forRoot({ defaults: '0.6', ...remote, ...options })];
+    const imports = [RocketMQModule.forRoot({ ...remote, ...options })];
     const app = await Test.createTestingModule({ imports, providers }).compile();
     app.useLogger(false);
     apps.push(app);

@@ -103,7 +103,7 @@ describe('a listener whose consumer has taken the message back', () => {
     }
     await apps.testing.createTopic(topic, 1);
     const observers = [{ ended: (report: DeliveryReport) => reports.add(report) }];
-    const start = () => apps.started({ providers: [Listener] }, { defaults: '0.6', drainTimeoutMs: 0, observers });
+    const start = () => apps.started({ providers: [Listener] }, { drainTimeoutMs: 0, observers });
     const { app, template } = await start();
     const { messageId } = await template.send(topic, 1);
     await calls.atLeast(1);

@@ -1,4 +1,4 @@
-// Responses of several values under retries, redeliveries, limits and other releases.
+// Responses of several values under retries, redeliveries, limits and other kinds of replier.
 import 'reflect-metadata';
 import { Catch, Controller, Injectable, UseFilters, UseInterceptors, type CallHandler } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
@@ -164,17 +164,15 @@ describe('a streamed response', () => {
     `"${stream}${index}"`,
     { NEST_REPLY_STREAM: stream, NEST_REPLY_INDEX: String(index), ...(!isLast && { NEST_REPLY_MORE: 'true' }) },
   ];
-  const oldError = (body: object): Reply => [JSON.stringify(body), { NEST_REPLY_ERROR: 'true' }];
   const noReply = expect.objectContaining({ name: 'NoReply' }) as unknown;
 
   it.each<[string, Reply[], object]>([
     ['drops a repeated reply', [part('a', 0), part('a', 0), part('a', 1, true)], { values: ['a0', 'a1'] }],
     ['ignores a second delivery', [part('a', 0), part('b', 0), part('b', 1, true), part('a', 1, true)], { values: ['a0', 'a1'] }],
     ['fails when its handler has restarted', [part('a', 0), part('b', 0), part('b', 1, true)], { values: ['a0'], error: noReply }],
-    ['is not ended by a second delivery to release 0.4.0', [part('a', 0), ['"old"'], part('a', 1, true)], { values: ['a0', 'a1'] }],
-    ['may be the single reply of release 0.4.0 or of Java', [['"old"']], { values: ['old'] }],
-    ['may be an error of release 0.4.0', [oldError(failure('no'))], { values: [], error: failure('no') }],
-    ['may be an error with fields of release 0.4.0', [oldError({ ...failure('no'), data: { id: 7 } })], { values: [], error: { id: 7 } }],
+    ['is not ended by a single reply to a second delivery', [part('a', 0), ['"one"'], part('a', 1, true)], { values: ['a0', 'a1'] }],
+    ['may be a single reply, as Java sends it', [['"one"']], { values: ['one'] }],
+    ['may be a single error', [[JSON.stringify(failure('no')), { NEST_REPLY_ERROR: 'true' }]], { values: [], error: failure('no') }],
     [
       'fails at a value that cannot be decoded',
       [part('a', 0), ['{', part('a', 1)[1]], part('a', 2, true)],

@@ -36,7 +36,7 @@ beforeEach(async () => {
   const brokerPort = await freeListenPort();
   servers = await EmbeddedRocketMQ.start({ dataDir, namesrvPort: 0, brokerPort });
   const { namesrvAddr } = servers;
-  options = { defaults: '0.6', namesrvAddr, waitForBrokerMs: 120_000, producer: { group: 'shop' } };
+  options = { namesrvAddr, waitForBrokerMs: 120_000, producer: { group: 'shop' } };
   startServers = async () => void (servers = await EmbeddedRocketMQ.start({ dataDir, namesrvPort: portOf(namesrvAddr), brokerPort }));
 });
 

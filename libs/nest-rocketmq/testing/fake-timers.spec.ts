@@ -15,7 +15,7 @@ class Billing {
 }
 
 async function start() {
-  const imports = [RocketMQModule.forRoot({ defaults: '0.6' }), RocketMQTestingModule.override()];
+  const imports = [RocketMQModule.forRoot({}), RocketMQTestingModule.override()];
   const app = await (await Test.createTestingModule({ imports, providers: [Billing] }).compile()).init();
   return { app, testing: app.get<RocketMQTesting>(RocketMQTesting), template: app.get(RocketMQTemplate) };
 }

@@ -204,14 +204,18 @@ describe('RocketMQTestingModule', () => {
   });
 });
 
-it.each([
-  ['names the remedy if only the class', RocketMQTestingModule, [expect.stringContaining('RocketMQTestingModule.override()')]],
-  ['logs no error if the override', RocketMQTestingModule.override(), []],
-])('%s of the testing module is imported', async (_, imported, expected) => {
-  @Module({ imports: [imported] })
+it('refuses to start if only the class of the testing module is imported, and names the remedy', async () => {
+  @Module({ imports: [RocketMQTestingModule] })
+  class App {}
+  const start = NestFactory.createApplicationContext(App, { logger: false, abortOnError: false });
+  await expect(start).rejects.toThrow('import RocketMQTestingModule.override() instead of the class');
+});
+
+it('logs no error if the override of the testing module is imported', async () => {
+  @Module({ imports: [RocketMQTestingModule.override()] })
   class App {}
   const errors: unknown[] = [];
   const logger = { log: () => undefined, warn: () => undefined, error: (text: unknown) => void errors.push(text) };
   await (await NestFactory.createApplicationContext(App, { logger, abortOnError: false })).close();
-  expect(errors).toEqual(expected);
+  expect(errors).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { ownershipOf } from './ownership.js';
 
-const earlier = { NEST_TX_LISTENER: 'Refunds' };
-const from = (owner: string) => ({ ...earlier, NEST_TX_OWNER: owner });
+const ownerless = { NEST_TX_LISTENER: 'Refunds' };
+const from = (owner: string) => ({ ...ownerless, NEST_TX_OWNER: owner });
 
 it.each([
   ['its own message', 'own', {}, 'refunds', from('refunds:*')],
@@ -9,9 +9,9 @@ it.each([
   ['its message to another topic', 'own', {}, 'credits', from('refunds:*')],
   ['the message of a namesake with another topic', 'unproven', {}, 'credits', from('credits:*')],
   ['the message of a namesake with another tag', 'unproven', { tag: 'cash' }, 'refunds', from('refunds:card')],
-  ['a message of 0.6.0 on its topic', 'own', {}, 'refunds', earlier],
-  ['a message of 0.6.0 on another topic', 'unproven', {}, 'credits', earlier],
-  ['a message of 0.6.0, if it has no topic,', 'own', { topic: undefined }, 'credits', earlier],
+  ['a message without an owner on its topic', 'own', {}, 'refunds', ownerless],
+  ['a message without an owner on another topic', 'unproven', {}, 'credits', ownerless],
+  ['a message without an owner, if it has no topic,', 'own', { topic: undefined }, 'credits', ownerless],
   ['a message from Java on its topic', 'unproven', {}, 'refunds', {}],
   ['a message from Java on another topic', 'foreign', {}, 'credits', {}],
   ['a message from Java, if it is named default,', 'own', { name: 'default' }, 'credits', {}],

@@ -12,7 +12,7 @@ let billing: Billing;
 beforeAll(async () => {
   Logger.overrideLogger(false);
   testing = await RocketMQTesting.start();
-  const root = RocketMQTestingModule.forRoot({ testing, standInDatabase: true, options: { defaults: '0.6' } });
+  const root = RocketMQTestingModule.forRoot({ testing, standInDatabase: true });
   app = await NestFactory.createApplicationContext(root, { logger: false, abortOnError: false });
   billing = new Billing(app, 'orders');
   await billing.deploy();

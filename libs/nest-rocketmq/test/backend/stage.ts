@@ -22,7 +22,7 @@ export type OpenBackend = (options: RocketMQConnectionOptions) => Promise<{
 export type StartStage = (options?: RocketMQConnectionOptions) => ReturnType<typeof stageOf>;
 
 export async function stageOf(open: OpenBackend, options: RocketMQConnectionOptions = {}) {
-  const opened = await open({ defaults: '0.6', ...options });
+  const opened = await open(options);
   const { app, testing, topic, nextTopic } = opened;
   const messages = () => testing.drain({ timeoutMs: 60_000 }).then(() => testing.published<number>(topic));
   return {

@@ -35,29 +35,27 @@ async function stacksOfWarning(work: () => Promise<unknown>): Promise<number> {
   return count;
 }
 
-export function unjoinedSends(start: (rocketmq: { readonly defaults?: '0.6' }) => Promise<OwnTransactionStage>): void {
-  const recommended = { defaults: '0.6' } as const;
-
+export function unjoinedSends(start: () => Promise<OwnTransactionStage>): void {
   describe('a send in a transaction of the library alone', () => {
     /** Rolls back twice in a new application, which has not reported the place yet. @returns the number of ways */
-    async function expectWarning(rocketmq: Parameters<typeof start>[0], at: number): Promise<number> {
-      const { template, warnings, topic, ways, published } = await start(rocketmq);
+    async function expectWarning(at: number): Promise<number> {
+      const { template, warnings, topic, ways, published } = await start();
       const { begin, isManual } = ways[at]!;
       const before = await published();
       for (let round = 0; round < 2; round += 1) await expect(begin(() => template.send(topic, 1).then(decline))).rejects.toBe(declined);
-      const remedy = rocketmq === recommended && !isManual ? 'wrap the whole transaction in database.transaction' : 'await outbox.add';
+      const remedy = isManual ? 'await outbox.add' : 'wrap the whole transaction in database.transaction';
       expect(warnings).toEqual([expect.stringMatching(`the send at [^,]*unjoined-sends.suite.ts:\\d+.* ${remedy}\\(`)]);
       expect(await published()).toEqual([...before, 1, 1]);
       return ways.length;
     }
 
     it('leaves at once, and logs one warning with its place and a remedy', async () => {
-      const count = await expectWarning({}, 0);
-      for (let at = 0; at < count; at += 1) await expectWarning(recommended, at);
+      const count = await expectWarning(0);
+      for (let at = 1; at < count; at += 1) await expectWarning(at);
     });
 
     it('takes no further stack trace for a place that it has reported, but reports a send to another topic', async () => {
-      const { template, warnings, topic, ways } = await start(recommended);
+      const { template, warnings, topic, ways } = await start();
       const place = () => ways[0]!.begin(async () => void (await template.send(topic, 1)));
       const stacks = [await stacksOfWarning(place), await stacksOfWarning(place)];
       await ways[0]!.begin(async () => void (await template.send(`${topic}-other`, 1)));
@@ -65,7 +63,7 @@ export function unjoinedSends(start: (rocketmq: { readonly defaults?: '0.6' }) =
     });
 
     it('logs no warning for code that starts together with the transaction, or in the commit hook of a transaction inside it', async () => {
-      const { database, template, warnings, topic, ways } = await start(recommended);
+      const { database, template, warnings, topic, ways } = await start();
       const send = () => template.send(topic, 1);
       for (const { begin, isAmbient } of ways) {
         const opened = signal();
@@ -77,7 +75,7 @@ export function unjoinedSends(start: (rocketmq: { readonly defaults?: '0.6' }) =
     });
 
     it('follows the transaction, without a warning, once database.transaction is wrapped around it', async () => {
-      const { database, template, warnings, topic, ways, published } = await start(recommended);
+      const { database, template, warnings, topic, ways, published } = await start();
       for (const { begin } of ways) {
         await expect(database.transaction(() => begin(() => template.send(topic, 1).then(decline)))).rejects.toBe(declined);
         await database.transaction(() => begin(async () => void (await template.send(topic, 2))));
@@ -86,7 +84,7 @@ export function unjoinedSends(start: (rocketmq: { readonly defaults?: '0.6' }) =
     });
 
     it('logs no warning in database.outside, after the end, or in code that runs beside the transaction', async () => {
-      const { database, template, warnings, topic, ways, published } = await start(recommended);
+      const { database, template, warnings, topic, ways, published } = await start();
       const send = () => template.send(topic, 1);
       for (const { begin } of ways) {
         const [opened, sent, ended] = [signal(), signal(), signal()];

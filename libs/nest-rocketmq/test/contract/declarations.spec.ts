@@ -48,7 +48,7 @@ function libraryWith(upper: MethodDecorator, lower: MethodDecorator = ignore, re
 }
 
 async function start(classes: ModuleMetadata): Promise<void> {
-  @Module({ imports: [RocketMQModule.forRoot({ ...testing.connectionOptions, defaults: '0.6' })], ...classes })
+  @Module({ imports: [RocketMQModule.forRoot(testing.connectionOptions)], ...classes })
   class App {}
   const created = await NestFactory.create(App, { logger, abortOnError: false });
   app = created;

@@ -26,8 +26,7 @@ let app: TestingModule | undefined;
 let lines: string[] = [];
 const note = (text: unknown) => void lines.push(String(text));
 const linesWith = (text: string) => lines.filter((line) => line.includes(text));
-const connected = () =>
-  RocketMQTestingModule.forRoot({ testing, standInDatabase: true, options: { defaults: '0.6', producer: { group: 'shop' } } });
+const connected = () => RocketMQTestingModule.forRoot({ testing, standInDatabase: true, options: { producer: { group: 'shop' } } });
 
 async function start(metadata: ModuleMetadata): Promise<TestingModule> {
   app = await Test.createTestingModule(metadata).setLogger({ log: note, warn: note, error: note }).compile();
@@ -113,7 +112,7 @@ describe('the setup of the modules', () => {
       .setLogger({ log: note, warn: note, error: note })
       .compile();
     const service = module.createNestMicroservice({
-      strategy: RocketMQServer.standalone({ defaults: '0.6', namesrvAddr: testing.namesrvAddr }),
+      strategy: RocketMQServer.standalone({ namesrvAddr: testing.namesrvAddr }),
     });
     await service.listen();
     await service.close();

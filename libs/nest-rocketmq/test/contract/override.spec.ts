@@ -71,7 +71,7 @@ beforeAll(async () => {
   Logger.overrideLogger(false);
   cluster = await RocketMQTesting.start({ topics: ['orders'] });
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
-  configured = { defaults: '0.6', namesrvAddr: `127.0.0.1:${(proxy.address() as AddressInfo).port}` };
+  configured = { namesrvAddr: `127.0.0.1:${(proxy.address() as AddressInfo).port}` };
 });
 beforeEach(() => {
   [connectionCount, isReachable, target] = [0, true, cluster];
@@ -104,7 +104,6 @@ describe('RocketMQTestingModule.override', () => {
     const { options, status } = app.get(RocketMQConnection);
     expect(status.hasStarted).toBe(true);
     expect(options).toMatchObject({
-      defaults: '0.6',
       startup: 'background',
       producer: { group: 'fake' },
       client: { instanceName: 'shop' },
@@ -178,7 +177,7 @@ describe('a connection that the testing module has not moved', () => {
   beforeAll(async () => {
     dataDir = await mkdtemp(join(tmpdir(), 'rocketmq-production-'));
     servers = await EmbeddedRocketMQ.start({ dataDir, namesrvPort: 0, brokerPort: 0 });
-    production = { defaults: '0.6', namesrvAddr: servers.namesrvAddr };
+    production = { namesrvAddr: servers.namesrvAddr };
   });
   afterAll(async () => {
     await servers.onApplicationShutdown();

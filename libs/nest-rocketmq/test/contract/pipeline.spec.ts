@@ -251,7 +251,7 @@ async function reportsOf(place: Place, enhancers: MethodDecorator[], method: (pa
     if (reports.size === count) done.complete();
   };
   @Module({
-    imports: [RocketMQModule.forRoot({ ...testing.connectionOptions, defaults: '0.6', observers: [{ ended }] })],
+    imports: [RocketMQModule.forRoot({ ...testing.connectionOptions, observers: [{ ended }] })],
     [isController ? 'controllers' : 'providers']: [Listener],
   })
   class App {}

@@ -5,8 +5,6 @@ import { RocketMQClient, RocketMQConnection, RocketMQListener } from '../../src/
 import { Arrivals, signal } from '../listening.js';
 import type { FeatureWorld } from './feature-world.js';
 
-const RECOMMENDED = { defaults: '0.6' } as const;
-
 export function requestFeatures(world: () => FeatureWorld): void {
   it('handle each request once while a process is replaced, and end a stream whose caller has left', async () => {
     const calls = new Arrivals<string>();
@@ -21,9 +19,9 @@ export function requestFeatures(world: () => FeatureWorld): void {
           return id.startsWith('slow') ? slowWork.fired : name;
         }
       }
-      return world().application([Quotes], RECOMMENDED);
+      return world().application([Quotes]);
     };
-    const connection = new RocketMQConnection('caller', world().options(RECOMMENDED));
+    const connection = new RocketMQConnection('caller', world().options());
     const client = new RocketMQClient({ connection });
     const ask = (id: string) => firstValueFrom(client.send<string>('quotes', id));
     const old = await start('old');

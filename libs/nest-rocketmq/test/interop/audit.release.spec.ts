@@ -31,7 +31,7 @@ describe('an audit at Apache 5.5.1 with PostgreSQL', () => {
     const client = { mqClientApiTimeoutMs: 20_000, pollNameServerIntervalMs: 500 };
     @Module({
       imports: [
-        RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: apache.namesrvAddr, client, producer: { sendMsgTimeoutMs: 20_000 } }),
+        RocketMQModule.forRoot({ namesrvAddr: apache.namesrvAddr, client, producer: { sendMsgTimeoutMs: 20_000 } }),
         RocketMQDatabaseModule.forRoot({ adapter: pgAdapter(pool), createTables: true }),
       ],
     })

@@ -1,11 +1,7 @@
-// Event handlers learn from the caller which groups have no value for it. That must also work through Apache's broker, and with a released caller.
+// Event handlers learn from the caller which groups have no value for it. That must also work through Apache's broker.
 import 'reflect-metadata';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Controller } from '@nestjs/common';
 import { ClientInstance } from 'rocketmq-core/client';
-import { compileRelease } from '../../../rocketmq-core/test/kit/compiled-core.js';
 import type { FeatureCluster } from '../features/feature-world.js';
 import { Arrivals } from '../listening.js';
 import { onEvent, onRequest, PatternApps } from '../pattern-apps.js';
@@ -15,33 +11,28 @@ const TIMEOUT_MS = 60_000;
 
 describe('two event handlers that return nothing, on Apache 5.5.1', () => {
   const apps = new PatternApps();
-  const callers = new Map<string, ClientInstance>();
   let cluster: FeatureCluster;
-  let folder: string;
+  let caller: ClientInstance;
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'rocketmq-observed-'));
-    [cluster] = await Promise.all([startApache({}), compileRelease('0.6.0', folder)]);
-    // Jest maps the imports of the core to TypeScript files, so it cannot load the compiled form.
-    const released = (await import(join(folder, 'sources/src/client/index.ts'))) as { ClientInstance: typeof ClientInstance };
-    const options = { namesrvAddr: cluster.namesrvAddr, mqClientApiTimeoutMs: TIMEOUT_MS };
-    callers.set('current', new ClientInstance(options)).set('released', new released.ClientInstance(options));
-    for (const caller of callers.values()) await caller.start();
+    cluster = await startApache({});
+    caller = new ClientInstance({ namesrvAddr: cluster.namesrvAddr, mqClientApiTimeoutMs: TIMEOUT_MS });
+    await caller.start();
   }, 480_000);
 
   afterAll(async () => {
-    for (const caller of callers.values()) await caller.shutdown();
-    await Promise.all([cluster.stop(), rm(folder, { recursive: true })]);
+    await caller.shutdown();
+    await cluster.stop();
   });
 
-  it.each(['current', 'released'])('reply to the %s client only if no request handler receives its request', async (name) => {
-    const topic = `orders-${name}`;
+  it('reply only if no request handler receives the request', async () => {
+    const topic = 'orders';
     const ends = new Arrivals<string>();
     @Controller()
     class Services {
-      @onEvent(topic, { group: `audit-${name}` })
+      @onEvent(topic, { group: 'audit' })
       audit() {}
-      @onEvent(topic, { group: `mail-${name}` })
+      @onEvent(topic, { group: 'mail' })
       mail() {}
       @onRequest(`${topic}:create`)
       create() {
@@ -50,10 +41,10 @@ describe('two event handlers that return nothing, on Apache 5.5.1', () => {
     }
     const { connection } = await apps.started(
       { controllers: [Services] },
-      { defaults: '0.6', namesrvAddr: cluster.namesrvAddr, client: { mqClientApiTimeoutMs: TIMEOUT_MS } },
+      { namesrvAddr: cluster.namesrvAddr, client: { mqClientApiTimeoutMs: TIMEOUT_MS } },
     );
     connection.observers.add({ ended: ({ end }) => ends.add(end) });
-    const producer = callers.get(name)!.producer({ group: name, sendMsgTimeoutMs: TIMEOUT_MS });
+    const producer = caller.producer({ group: 'caller', sendMsgTimeoutMs: TIMEOUT_MS });
     await producer.start();
     const replyTo = async (tags: string) => (await producer.request({ topic, tags, body: '1' })).body.toString();
     expect([await replyTo('create'), await replyTo('note')]).toEqual(['300', 'null']);

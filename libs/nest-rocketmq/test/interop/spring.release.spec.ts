@@ -50,7 +50,6 @@ describe.each([
     const { namesrvAddr } = cluster;
     const client = { clock: clockAhead(aheadMs), mqClientApiTimeoutMs: 60_000 };
     const connected = RocketMQModule.forRoot({
-      defaults: '0.6',
       namesrvAddr,
       client,
       producer: { group: 'shop', sendMsgTimeoutMs: 60_000 },

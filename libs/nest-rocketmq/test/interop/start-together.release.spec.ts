@@ -26,7 +26,7 @@ describe('fifty new groups that start together at Apache 5.5.1', () => {
       }
       return Listener;
     });
-    const imports = [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: cluster.namesrvAddr, ensureTopics: 'create' })];
+    const imports = [RocketMQModule.forRoot({ namesrvAddr: cluster.namesrvAddr, ensureTopics: 'create' })];
     const app = await NestFactory.createApplicationContext(
       { module: class App {}, imports, providers },
       { logger: false, abortOnError: false },

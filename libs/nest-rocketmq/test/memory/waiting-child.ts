@@ -58,7 +58,7 @@ class Listener {
   }
 }
 
-@Module({ imports: [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr })], providers: [Listener] })
+@Module({ imports: [RocketMQModule.forRoot({ namesrvAddr })], providers: [Listener] })
 class App {}
 
 void NestFactory.createApplicationContext(App, { logger: ['error'] });

@@ -95,7 +95,6 @@ class Shipping {
     CqrsModule.forRoot(),
     RocketMQModule.forRootAsync({
       useFactory: () => ({
-        defaults: '0.6',
         namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876',
         waitForBrokerMs: 60_000,
       }),

@@ -67,7 +67,6 @@ export class Mails {
     //   connectionInitOptions: { wait: false } })
     RocketMQModule.forRootAsync({
       useFactory: () => ({
-        defaults: '0.6',
         namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876',
         waitForBrokerMs: 60_000,
         startup: 'background' as const,

@@ -70,7 +70,6 @@ export const paymentsModule = (namesrvAddr: string) => {
   @Module({
     imports: [
       RocketMQModule.forRoot({
-        defaults: '0.6',
         namesrvAddr,
         waitForBrokerMs: 60_000,
       }),
@@ -78,7 +77,7 @@ export const paymentsModule = (namesrvAddr: string) => {
         {
           name: 'PAYMENTS',
           customClass: RocketMQClient,
-          options: { defaults: '0.6', namesrvAddr, waitForBrokerMs: 60_000 },
+          options: { namesrvAddr, waitForBrokerMs: 60_000 },
         },
       ]),
     ],

@@ -59,7 +59,6 @@ export class Orders {
   imports: [
     RocketMQModule.forRootAsync({
       useFactory: () => ({
-        defaults: '0.6',
         namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876',
         waitForBrokerMs: 60_000,
         producer: { group: 'orders', sendMsgTimeoutMs: 3000 },

@@ -38,7 +38,7 @@ export class OrdersController {
 
 export async function start(namesrvAddr: string, port: number) {
   @Module({
-    imports: [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr })],
+    imports: [RocketMQModule.forRoot({ namesrvAddr })],
     controllers: [OrdersController],
   })
   class AppModule {}

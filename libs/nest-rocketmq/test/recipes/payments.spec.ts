@@ -20,9 +20,7 @@ class Payments {
 }
 
 @Module({
-  imports: [
-    RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: '127.0.0.1:9876' }),
-  ],
+  imports: [RocketMQModule.forRoot({ namesrvAddr: '127.0.0.1:9876' })],
   providers: [Payments],
 })
 class AppModule {}

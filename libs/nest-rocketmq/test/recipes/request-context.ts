@@ -115,7 +115,6 @@ class Billing {
     RocketMQModule.forRootAsync({
       inject: [ClsService],
       useFactory: (cls: ClsService) => ({
-        defaults: '0.6',
         namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876',
         waitForBrokerMs: 60_000,
         sendInterceptors: [sendContext(cls)],

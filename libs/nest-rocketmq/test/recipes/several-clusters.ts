@@ -34,9 +34,8 @@ export class Bridge {
 }
 
 export const clusters = (main: string, archive: string) => [
-  RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: main }),
+  RocketMQModule.forRoot({ namesrvAddr: main }),
   RocketMQModule.forRoot({
-    defaults: '0.6',
     connection: 'archive',
     namesrvAddr: archive,
     startup: 'background',

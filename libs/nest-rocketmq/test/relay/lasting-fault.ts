@@ -11,8 +11,8 @@ const [TIMEOUT_MS, LOAD_MS, LEARNING_MS, KEYS] = [3000, 25_000, 8000, 24];
 interface Scenario {
   readonly fault: (typeof FAULTS)[number];
   readonly seed: number;
-  /** How many of the two relays read the table as release 0.6.0 does. */
-  readonly released?: number;
+  /** How many of the two relays let their store select the due rows, as a custom store does. */
+  readonly customStores?: number;
   /** Whether batches are rolled back, and responses are lost, at random. */
   readonly isRough?: boolean;
   readonly hidesWriters?: boolean;
@@ -46,7 +46,7 @@ export class LastingFault {
 
   private async runLoad() {
     const { clock, random, table } = this;
-    const processes = [0, 1].map((at) => this.startRelay(at < (this.scenario.released ?? 0)));
+    const processes = [0, 1].map((at) => this.startRelay(at < (this.scenario.customStores ?? 0)));
     while (clock.monotonic() < LOAD_MS) {
       if (clock.monotonic() < LEARNING_MS) table.rowsRead = this.counts.failedRequests = 0;
       const key = random.below(5) === 0 ? undefined : random.below(KEYS);
@@ -105,11 +105,11 @@ export class LastingFault {
     else this.clock.after(commitInMs, commit);
   }
 
-  private startRelay(isReleased: boolean) {
+  private startRelay(isCustom: boolean) {
     const transport: RelayTransport = {
       send: (one, broker) => this.request([one], broker),
       sendTogether: (run, broker) => this.request(run, broker),
-      canBatch: () => !isReleased,
+      canBatch: () => !isCustom,
       brokersOf: (topic, key) => {
         if (this.isBroken && this.scenario.fault === 'a missing topic' && topic === 'mails') return [];
         return key === undefined ? ['a', 'b'] : [brokerOf(key), 'a', 'b'];
@@ -117,7 +117,7 @@ export class LastingFault {
     };
     const send: RelayParts['send'] = (message, shardingKey) => this.request([{ message, shardingKey }]);
     const logger = { log: (level: string) => void (this.counts.warnings += level === 'warn' ? 1 : 0) };
-    const store = this.table.store(isReleased);
+    const store = this.table.store(isCustom);
     const options = { batchSize: 30 + this.random.below(170) };
     const relay = new OutboxRelay({ store, send, transport, logger, clock: this.clock, options });
     relay.start();

@@ -23,18 +23,15 @@ describe.each(FAULTS)('two relays beside %s', (fault) => {
     expect({ seed, ...result, exceeded }).toMatchObject({ seed, ...SAFE, late: 0, duplicates: 0, exceeded: [] });
   });
 
-  search(
-    'keep the order of each key through rollbacks and lost responses, also if one reads the table as release 0.6.0 does',
-    async (seed) => {
-      const released = (seed + FAULTS.indexOf(fault)) % 2;
-      expect({ seed, ...(await new LastingFault({ fault, seed, released, isRough: true }).run()) }).toMatchObject({ seed, ...SAFE });
-    },
-  );
+  search('keep the order of each key through rollbacks and lost responses, also if one has a custom store', async (seed) => {
+    const customStores = (seed + FAULTS.indexOf(fault)) % 2;
+    expect({ seed, ...(await new LastingFault({ fault, seed, customStores, isRough: true }).run()) }).toMatchObject({ seed, ...SAFE });
+  });
 });
 
 describe('the search', () => {
   it('finds late messages if the relays retry each row on its own', async () => {
-    expect((await new LastingFault({ fault: 'a silent broker', seed: 1, released: 2 }).run()).late).toBeGreaterThan(0);
+    expect((await new LastingFault({ fault: 'a silent broker', seed: 1, customStores: 2 }).run()).late).toBeGreaterThan(0);
   });
 
   it('finds a wrong order if the floor passes the row of an open transaction', async () => {

@@ -41,14 +41,14 @@ export class SimulatedTable {
     this.failovers += 1;
   }
 
-  /** @param isReleased whether the store selects the due rows itself, as the tables of release 0.6.0 do */
-  store(isReleased: boolean): BatchStore {
+  /** @param isCustom whether the store selects the due rows itself, as a custom store does */
+  store(isCustom: boolean): BatchStore {
     const withLease = async <T>(work: (lease: BatchLease) => Promise<T>) => {
       if (this.isLocked) return undefined;
       this.isLocked = true;
       const changes = new Map<string, number | 'deleted'>();
       try {
-        const result = await work(this.lease(changes, isReleased));
+        const result = await work(this.lease(changes, isCustom));
         if (await this.statement(this.rollsBack)) throw new Error('the connection was lost');
         for (const [id, change] of changes)
           if (change === 'deleted') this.rows.delete(id);
@@ -68,7 +68,7 @@ export class SimulatedTable {
     return result;
   }
 
-  private lease(changes: Map<string, number | 'deleted'>, isReleased: boolean): BatchLease {
+  private lease(changes: Map<string, number | 'deleted'>, isCustom: boolean): BatchLease {
     const { clock } = this;
     const isVisible = (row?: Row): row is Row => row?.isCommitted === true && changes.get(row.message.id) !== 'deleted';
     const visible = (after: number) => [...this.rows.values()].filter((row) => row.position > after && isVisible(row));
@@ -107,7 +107,7 @@ export class SimulatedTable {
       due: (limit) => this.statement(() => due().slice(0, limit)),
       sent: (ids) => rows.sent(ids),
       failed: ({ id, error, retryInMs }) => rows.fail([id], error, retryInMs),
-      ...(!isReleased && { relayRows: () => Promise.resolve(rows) }),
+      ...(!isCustom && { relayRows: () => Promise.resolve(rows) }),
     };
   }
 

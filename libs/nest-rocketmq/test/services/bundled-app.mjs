@@ -18,7 +18,7 @@ const method = Object.getOwnPropertyDescriptor(Billing.prototype, 'bill');
 Object.defineProperty(Billing.prototype, 'bill', Reflect.decorate([listener], Billing.prototype, 'bill', method));
 
 class AppModule {}
-const rocketmq = RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr, producer: { compressType } });
+const rocketmq = RocketMQModule.forRoot({ namesrvAddr, producer: { compressType } });
 Module({ imports: [rocketmq], providers: [Billing] })(AppModule);
 
 async function main() {

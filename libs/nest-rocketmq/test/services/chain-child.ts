@@ -76,7 +76,7 @@ async function main(): Promise<void> {
   const observers = [{ sent: () => dieOnce('in the relay'), ended: () => dieOnce('after the commit') }];
   @Module({
     imports: [
-      RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr, observers }),
+      RocketMQModule.forRoot({ namesrvAddr, observers }),
       RocketMQDatabaseModule.forRoot({ adapter: typeOrmAdapter(source), tables: { outbox: `${service}_outbox` } }),
     ],
     providers: [Ordering, Billing, Shipping].filter(({ name }) => name.toLowerCase() === service),

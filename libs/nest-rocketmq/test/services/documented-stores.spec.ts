@@ -45,7 +45,7 @@ describe.each([
   });
 
   async function start(listener: Type) {
-    const imports = [RocketMQTestingModule.forRoot({ testing, options: { defaults: '0.6', producer: { group: 'shop' } } })];
+    const imports = [RocketMQTestingModule.forRoot({ testing, options: { producer: { group: 'shop' } } })];
     return (await Test.createTestingModule({ imports, providers: [listener, { provide: Redis, useValue: redis }] }).compile()).init();
   }
 

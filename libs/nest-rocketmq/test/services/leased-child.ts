@@ -19,7 +19,7 @@ class Jobs {
 }
 
 @Module({
-  imports: [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr }), RocketMQDatabaseModule.forRoot({ adapter })],
+  imports: [RocketMQModule.forRoot({ namesrvAddr }), RocketMQDatabaseModule.forRoot({ adapter })],
   providers: [Jobs],
 })
 class App {}

@@ -21,7 +21,6 @@ import { World, type DatabaseServer } from './database/world.js';
 import { CuttingProxy } from './failover/cutting-proxy.js';
 
 const TABLE = 'rocketmq_idempotency';
-const rocketmq = { defaults: '0.6' } as const;
 const idempotent = { transaction: false, key: String };
 const leasedElsewhere = { leaseLeftMs: expect.any(Number) as number };
 
@@ -46,7 +45,7 @@ describe.each(['postgres', 'mariadb', ...ifLong('mysql8' as const)] as const)('l
   it.each(['the module', 'a SqlIdempotencyStore'])(
     'runs more calls at once than the pool has connections, with the keys in %s',
     async (place) => {
-      const service = await world.start({ rocketmq });
+      const service = await world.start();
       const store = place === 'the module' ? undefined : new SqlIdempotencyStore({ adapter: world.library.adapter });
       const running = new Arrivals<number>();
       const handler = async (value: number) => {
@@ -62,7 +61,7 @@ describe.each(['postgres', 'mariadb', ...ifLong('mysql8' as const)] as const)('l
   );
 
   it('keeps the key for a process that renews its lease, and runs the job again after that process is killed', async () => {
-    const service = await world.start({ rocketmq });
+    const service = await world.start();
     await service.template.send(world.topic, 1);
     const child = fork(program, [server.url, world.testing.namesrvAddr, world.topic], { execArgv: [] });
     const exited = once(child, 'exit');
@@ -127,7 +126,7 @@ describe.each(['postgres', 'mariadb', ...ifLong('mysql8' as const)] as const)('l
   it('repeats a call whose own query has gone silent', async () => {
     const proxy = new CuttingProxy(new URL(server.url), 'silent');
     const library = driver(dialect, await proxy.start());
-    const service = await world.start({ rocketmq, relay: false }, library);
+    const service = await world.start({ relay: false }, library);
     const finished = signal();
     const handler = async () => {
       await library.ordinary.run('SELECT * FROM effects');
@@ -143,7 +142,7 @@ describe.each(['postgres', 'mariadb', ...ifLong('mysql8' as const)] as const)('l
   });
 
   it('does not repeat a call that finishes while the database restarts', async () => {
-    const service = await world.start({ rocketmq });
+    const service = await world.start();
     const [calls, down] = [new Arrivals<number>(), signal()];
     const handler = (value: number) => {
       calls.add(value);

@@ -81,7 +81,7 @@ describe.each(['mariadb', 'mysql8'] as const)('an idempotent listener on %s', (p
   afterAll(() => rival.close().then(() => server.stop()));
 
   it.each(ROWS)('has exactly the faults that the manual lists for %s', async (name, idempotent) => {
-    const service = await world.start({ rocketmq: { defaults: '0.6' } });
+    const service = await world.start();
     const handle: Scene['handle'] = async (values, handler) => {
       await service.listen(world.topic, handler, { idempotent, maxReconsumeTimes: 0 });
       await service.template.sendBatch(world.topic, values);

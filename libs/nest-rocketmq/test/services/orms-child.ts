@@ -103,7 +103,7 @@ function onMikroOrm() {
 
 async function main(): Promise<void> {
   const { imports, Billing } = name === 'sequelize' ? onSequelize() : onMikroOrm();
-  @Module({ imports: [RocketMQModule.forRoot({ defaults: '0.6', producer: { group: topic } }), ...imports], providers: [Billing] })
+  @Module({ imports: [RocketMQModule.forRoot({ producer: { group: topic } }), ...imports], providers: [Billing] })
   class App {}
   const warnings: string[] = [];
   const warn = (text: unknown) => warnings.push(String(text));

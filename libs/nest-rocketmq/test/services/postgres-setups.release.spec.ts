@@ -15,7 +15,6 @@ import { driver } from './database/libraries.js';
 import { nodeRequire } from './database/node-require.js';
 import { World } from './database/world.js';
 
-const rocketmq = { defaults: '0.6' } as const;
 /** Lasts longer than the watchdog tolerates a silent connection. */
 const REPORT = `CREATE FUNCTION report() RETURNS boolean STABLE LANGUAGE sql AS 'SELECT pg_is_in_recovery() FROM pg_sleep(20)'`;
 
@@ -64,7 +63,7 @@ it('passes bodies through the outbox unchanged, and skips their duplicates, with
   const { native } = nodeRequire(join(await installed('pg-native'), 'package.json'))('pg') as typeof pg;
   const pool = new native!.Pool({ connectionString: server.url });
   cleanUps.push(() => pool.end());
-  const service = await world.start({ adapter: pgAdapter(pool), rocketmq });
+  const service = await world.start({ adapter: pgAdapter(pool) });
   const notes = ['a "quote"', 'one\nbreak', 'D:\\temp\\new', 'grüße 消息'];
   const received: unknown[] = [];
   await service.listen(world.topic, (note) => void received.push(note), { idempotent: { key: String } });
@@ -84,7 +83,7 @@ it('lets a slow read finish on a standby behind Pgpool-II', async () => {
     pooler.stop,
     () => library.close(),
   );
-  const service = await world.start({ rocketmq }, library);
+  const service = await world.start({}, library);
   const results: unknown[] = [];
   const report = async () => void results.push(await library.ordinary.run('SELECT report()').then((result) => result, String));
   await service.listen(world.topic, report, { idempotent: { transaction: false } });

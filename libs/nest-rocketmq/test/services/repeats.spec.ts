@@ -51,7 +51,7 @@ describe.each(['postgres' as const, ...ifLong('mysql' as const)])('on %s', (dial
     async function start(orders: readonly object[]) {
       const skipped: boolean[] = [];
       const observers: Observer[] = [{ duplicateSkipped: ({ differs }) => void skipped.push(differs) }];
-      const service = await world.start({ rocketmq: { defaults: '0.6', observers, deliveryScope: false } });
+      const service = await world.start({ rocketmq: { observers, deliveryScope: false } });
       const registry = service.app.get(RocketMQListenerRegistry);
       await service.template.sendBatch(world.topic, orders);
       const listen = async (
@@ -185,7 +185,7 @@ describe.each(['postgres' as const, ...ifLong('mysql' as const)])('on %s', (dial
     });
 
     it('counts stranded rows, and names their address', async () => {
-      const { database, template } = await world.start({ relay: false, rocketmq: { defaults: '0.6', client: { namespace: 'staging' } } });
+      const { database, template } = await world.start({ relay: false, rocketmq: { client: { namespace: 'staging' } } });
       await database.transaction(() => template.send(world.topic, 1));
       await world.execute(`UPDATE rocketmq_outbox SET added_at = '2000-01-01'`);
       const error = expect.stringContaining(`(staging@${world.testing.namesrvAddr})`) as string;
@@ -195,7 +195,7 @@ describe.each(['postgres' as const, ...ifLong('mysql' as const)])('on %s', (dial
     it('sends its rows after an embedded broker has restarted on another random port', async () => {
       const dataDir = await mkdtemp(join(tmpdir(), 'random-port-'));
       const run = async (relay: false | undefined) => {
-        const useFactory = ({ namesrvAddr }: EmbeddedRocketMQ) => ({ defaults: '0.6' as const, namesrvAddr });
+        const useFactory = ({ namesrvAddr }: EmbeddedRocketMQ) => ({ namesrvAddr });
         @Module({
           imports: [
             EmbeddedRocketMQModule.forRoot({ dataDir, namesrvPort: 0, brokerPort: 0 }),

@@ -1,4 +1,3 @@
-import { TransactionEndedError } from '../../../src/index.js';
 import type { Library } from '../database/libraries.js';
 import { insert } from '../database/ordinary-code.js';
 import type { World } from '../database/world.js';
@@ -23,15 +22,18 @@ export function ambientDetails(world: World, rival: () => Library, name: string)
       expect(await written()).toEqual(['audit']);
     });
 
-    it('rolls back after a caught failure, or says at startup that it cannot', async () => {
+    it('undoes a method whose failure is caught with joinTransactions: false, or says at startup that it cannot', async () => {
       const { database, startupWarning } = await start({ joinTransactions: false });
       if (name === 'typeOrmTransactional') return expect(startupWarning).toContain('does not notify nest-rocketmq');
-      const work = () =>
-        transactional(insert('a'))
-          .then(() => transactional('no statement'))
-          .then(undefined, String);
-      await expect(database.transaction(work)).rejects.toThrow(TransactionEndedError);
-      expect(await written()).toEqual([]);
+      await database.transaction(async () => {
+        await transactional(insert('a'));
+        const failing = world.library.ordinary.transactional?.((run) =>
+          Promise.resolve(run(insert('b'))).then(() => Promise.reject(refusal)),
+        );
+        await expect(failing).rejects.toBe(refusal);
+        await transactional(insert('c'));
+      });
+      expect(await written()).toEqual(['a', 'c']);
     });
   });
 }

@@ -4,7 +4,6 @@ import { signal } from '../../listening.js';
 import type { Library } from '../database/libraries.js';
 import type { Service } from '../database/service.js';
 import { insert, type Run } from '../database/ordinary-code.js';
-import type { Mode } from './modes.js';
 import type { Fault, Step } from './programs.js';
 
 export interface AttemptParts {
@@ -13,8 +12,8 @@ export interface AttemptParts {
   /** Has a pool of its own, for the other sessions that cause the faults. */
   readonly rival: Library;
   readonly topic: string;
-  /** Without an option, the attempt leaves out the ways of writing that do not join. */
-  readonly mode: Mode;
+  /** If false, the attempt leaves out the ways of writing that do not join. */
+  readonly joinTransactions: boolean;
 }
 
 interface Place {
@@ -141,8 +140,8 @@ export class Attempt {
   }
 
   private async write(way: number, { run, record, recordOnPool = record }: Place): Promise<void> {
-    const { library, mode } = this.parts;
-    const ways = [(id: string) => run(insert(id)), ...(mode !== 'no option' ? library.ordinary.inserts : [])];
+    const { library, joinTransactions } = this.parts;
+    const ways = [(id: string) => run(insert(id)), ...(joinTransactions ? library.ordinary.inserts : [])];
     const id = this.nextId('row');
     await ways[way % ways.length]?.(id);
     (way % ways.length === 0 ? record : recordOnPool)(id);
@@ -154,33 +153,19 @@ export class Attempt {
     recordOnRoot(id);
   }
 
-  private async join(way: number, steps: readonly Step[], place: Place): Promise<unknown> {
-    const { service, library, mode } = this.parts;
+  private async join(way: number, steps: readonly Step[], place: Place): Promise<void> {
+    const { service, library, joinTransactions } = this.parts;
     const own = (work: (run: Run) => Promise<void>) => service.database.transaction((tx) => work((text) => library.write(tx, text)));
-    const ways = [own, ...(mode !== 'no option' ? library.ordinary.transactions : [])];
+    const ways = [own, ...(joinTransactions ? library.ordinary.transactions : [])];
     const begin = ways[way % ways.length] ?? own;
-    if (mode === 'defaults') {
-      const effects: string[] = [];
-      const { record, recordOnPool = record, recordOnRoot = record, isInManual = false } = place;
-      const apart = begin !== own && {
-        recordOnPool,
-        ...(library.ordinary.isByHand?.(begin) === true && { recordOnRoot, isInManual: true }),
-      };
-      await begin((run) => this.sequence(steps, { run, record: (id) => effects.push(id), isInSavepoint: true, isInManual, ...apart }));
-      return effects.forEach(recordOnPool);
-    }
-    return begin((run) => {
-      let hasEffects = false;
-      const record = (id: string) => {
-        hasEffects = true;
-        place.record(id);
-      };
-      return this.sequence(steps, { ...place, run, record }).catch((error: unknown) => {
-        // A transaction whose only statement was refused has nothing to undo.
-        if (hasEffects || error instanceof PlannedError) this.doom ??= 'a joined transaction failed';
-        throw error;
-      });
-    });
+    const effects: string[] = [];
+    const { record, recordOnPool = record, recordOnRoot = record, isInManual = false } = place;
+    const apart = begin !== own && {
+      recordOnPool,
+      ...(library.ordinary.isByHand?.(begin) === true && { recordOnRoot, isInManual: true }),
+    };
+    await begin((run) => this.sequence(steps, { run, record: (id) => effects.push(id), isInSavepoint: true, isInManual, ...apart }));
+    effects.forEach(recordOnPool);
   }
 
   private async savepoint(steps: readonly Step[], place: Place): Promise<void> {

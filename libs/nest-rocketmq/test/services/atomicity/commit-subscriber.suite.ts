@@ -1,13 +1,12 @@
 import type { DataSource, TransactionCommitEvent } from 'typeorm';
 import type { World } from '../database/world.js';
-import { optionsOf } from './modes.js';
 
 export function commitSubscriber(world: World): void {
   it.each([
     { end: 'commits', effects: [1], published: [1, 2, 3] },
     { end: 'rolls back', effects: [], published: [] },
   ])('$end the writes and messages of a beforeTransactionCommit subscriber with the transaction', async ({ end, ...expected }) => {
-    const service = await world.start(optionsOf('defaults'));
+    const service = await world.start();
     const source = world.library.adapter.pool as DataSource;
     const options = { shardingKey: 'k' };
     let own: unknown;

@@ -17,7 +17,7 @@ const RARE_STEPS = [
 
 /** @param shift the number of the library, which gets programs of its own */
 export function differentialContract(world: World, rival: () => Library, shift: number, refusals: (string | undefined)[]): void {
-  const sampleFor = (seed: number) => ({ seed: seed * Object.keys(libraries).length + shift, count: PROGRAMS, mode: 'defaults' as const });
+  const sampleFor = (seed: number) => ({ seed: seed * Object.keys(libraries).length + shift, count: PROGRAMS });
 
   describe('the differential search', () => {
     it(

@@ -10,7 +10,6 @@ import { execute, numbers, select, type Service } from '../database/service.js';
 import type { World } from '../database/world.js';
 import { correctPrograms, isRefusable, LOCKS, requestBeside, textOf, type CorrectStep, type Sample } from './correct-programs.js';
 import { causesOf, CorrectRun, type Shared } from './correct-run.js';
-import { optionsOf, type Mode } from './modes.js';
 
 const ROUNDS = [
   ['plain', 1],
@@ -70,7 +69,7 @@ export class Differential {
   constructor(
     private readonly world: World,
     private readonly rival: Library,
-    private readonly options: Sample & { readonly mode: Mode },
+    private readonly options: Sample,
   ) {}
 
   /** @returns the violations */
@@ -108,7 +107,7 @@ export class Differential {
       call.error = error;
       call.ended.fire();
     };
-    this.service = await world.start(optionsOf(options.mode, { observers: [{ ended }] }));
+    this.service = await world.start({ rocketmq: { observers: [{ ended }] } });
     const registry = this.service.app.get(RocketMQListenerRegistry);
     const named = (id: string) => ({ id, group: `${world.topic}-${id}`, consumeFrom: 'first' as const, retry: { backoff: [BACKOFF_MS] } });
     const listener = (tag: string) => ({ ...named(tag), topic: world.topic, selector: { tag }, handler: (at: number) => this.runCall(at) });

@@ -3,12 +3,11 @@ import type { DataSource } from 'typeorm';
 import { rowsOf } from '../../../src/sql/base/database-adapter.js';
 import { numbers, type Service } from '../database/service.js';
 import type { World } from '../database/world.js';
-import { optionsOf } from './modes.js';
 
 export function earlyInserts(world: World): void {
   describe('the messages of a transaction', () => {
     let service: Service;
-    beforeEach(async () => (service = await world.start(optionsOf('defaults'))));
+    beforeEach(async () => (service = await world.start()));
 
     const run = async (text: string) => world.library.adapter.query(service.database.current(), text, []);
     const valueOf = async (text: string) => Number(Object.values(rowsOf<object>(await run(text))[0] ?? {})[0]);

@@ -10,8 +10,6 @@ import { execute, numbers, select } from '../database/service.js';
 import type { World } from '../database/world.js';
 import { helpers, refusal } from './joining.suite.js';
 
-const RECOMMENDED = { rocketmq: { defaults: '0.6' } } as const;
-
 export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): void {
   describe('an inner transaction of TypeORM', () => {
     const { start, written, write, source } = helpers(world, rival);
@@ -28,7 +26,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     }
 
     it('keeps a save atomic on a query runner that names its mode', async () => {
-      const { database } = await start(RECOMMENDED);
+      const { database } = await start();
       await database.transaction(async () => {
         const runner = source().createQueryRunner('master');
         await expect(runner.manager.save(Write, [{ id: 'half' }, { id: 'x'.repeat(200) }], { chunk: 1 })).rejects.toThrow('too long');
@@ -39,7 +37,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     it('is refused, and commits nothing, when it waits for a query runner whose code is waiting for it', async () => {
-      const { database } = await start({ ...RECOMMENDED, connectionTimeoutMs: 1000 });
+      const { database } = await start({ connectionTimeoutMs: 1000 });
       const result = database.transaction(async () => {
         const runners = numbers(2).map(() => source().createQueryRunner());
         try {
@@ -55,12 +53,12 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     async function relayed(): Promise<number[]> {
-      await (await world.start(RECOMMENDED)).outboxSent();
+      await (await world.start()).outboxSent();
       return world.published();
     }
 
     it('is refused, and commits nothing, when it rolls back a savepoint that the send of parallel code has entered', async () => {
-      const { database, template } = await start(RECOMMENDED);
+      const { database, template } = await start();
       const result = database.transaction(async () => {
         const [entered, runner] = [signal(), source().createQueryRunner()];
         const parallelSend = entered.fired.then(() => template.send(world.topic, 1));
@@ -84,7 +82,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     itOn('mysql', 'keeps its message when a subscriber rolls back a separate transaction after the send', async () => {
-      const { database, template } = await start(RECOMMENDED);
+      const { database, template } = await start();
       const audit = () => source().transaction((manager) => manager.query(insert('audit')).then(() => manager.query(insert('audit'))));
       const afterQuery = async ({ query }: { query: string }) => {
         if (!query.includes('outbox')) return;
@@ -99,7 +97,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     itOn('mysql', 'keeps its message with its row when a stored procedure commits afterwards', async () => {
-      const { database, template } = await start(RECOMMENDED);
+      const { database, template } = await start();
       await execute(rival(), 'CREATE PROCEDURE commits_early() COMMIT');
       const result = database.transaction(async () => {
         await source().transaction((manager) => manager.query(insert('a')).then(() => template.send(world.topic, 1)));
@@ -110,7 +108,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     itOn('mysql', 'sends its message once when a later transaction calls a stored procedure and fails', async () => {
-      const { database, template } = await start(RECOMMENDED);
+      const { database, template } = await start();
       await execute(rival(), 'CREATE PROCEDURE does_nothing() DO 0');
       const send = (value: number) => template.send(world.topic, value, { shardingKey: 'k' });
       const sendAndCall = (value: number) => database.transaction(() => send(value).then(() => source().query('CALL does_nothing()')));
@@ -124,20 +122,20 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     it('undoes only the failed ones of many parallel saves', async () => {
-      const { database } = await start(RECOMMENDED);
+      const { database } = await start();
       await database.transaction(() => Promise.allSettled(numbers(40).map((at) => write(`${at}`.repeat(at % 2 === 0 ? 1 : 200)))));
       expect(await written()).toHaveLength(20);
     });
 
     it('does not report a commit to subscribers after the transaction around it has been rolled back', async () => {
-      const { database } = await start(RECOMMENDED);
+      const { database } = await start();
       const reported = nextEndOfMail();
       await database.transaction(() => database.transaction(() => saveMail().then(() => Promise.reject(refusal))).catch(String));
       expect(await reported).toBe('rollback');
     });
 
     itOn('postgres', 'restores the role, the time zone and the search path', async () => {
-      const { database } = await start(RECOMMENDED);
+      const { database } = await start();
       const read = () => source().query<unknown>(`SELECT current_user, current_setting('timezone') AS zone, current_schemas(false)`);
       const change = `SET LOCAL TIME ZONE 'Asia/Tokyo'; SET LOCAL search_path = nowhere; SET LOCAL ROLE pg_monitor`;
       const work = () =>
@@ -148,7 +146,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     itOn('postgres', "stores a send in the module's outbox under another role and search path", async () => {
-      const { database, template } = await start(RECOMMENDED);
+      const { database, template } = await start();
       const work = () =>
         source().transaction(async (manager) => {
           await manager.query('SET LOCAL search_path = nowhere; SET LOCAL ROLE pg_monitor');
@@ -160,7 +158,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     it("keeps sends and hooks through a query runner's rollback, as code without the module does", async () => {
-      const service = await start({ ...RECOMMENDED, relay: {} });
+      const service = await start({ relay: {} });
       const { database, template } = service;
       const hooks: number[] = [];
       const rollBack = async (value: number) => {
@@ -197,7 +195,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       };
 
       it.each(Object.entries(writers))('refuses to keep the row of %s without the send or hook that follows it', async (_, writeAnd) => {
-        const { database, template } = await start(RECOMMENDED);
+        const { database, template } = await start();
         for (const announce of [() => template.send(world.topic, 1), () => database.afterCommit(String)]) {
           const outcome = database.transaction(failAfter(() => writeAnd(announce)));
           await expect(outcome).rejects.toMatchObject({ cause: { name: 'JoinRefusedError' } });
@@ -206,7 +204,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       });
 
       it('keeps the send and the hook of an independent transaction with its row', async () => {
-        const { database, template } = await start(RECOMMENDED);
+        const { database, template } = await start();
         const hooks: string[] = [];
         const independent = () =>
           source().transaction(async (manager) => {
@@ -219,7 +217,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       });
 
       it('reports the commit of that row to subscribers', async () => {
-        const { database } = await start(RECOMMENDED);
+        const { database } = await start();
         const reported = nextEndOfMail();
         await database.transaction(failAfter(saveMail));
         expect([await reported, await written()]).toEqual(['commit', ['a']]);
@@ -227,7 +225,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     it('refuses to write after work that it has started has passed its lock', async () => {
-      const { database } = await start(RECOMMENDED);
+      const { database } = await start();
       const work = () =>
         source().transaction(async (manager) => {
           await manager.query('SELECT count FROM locks FOR UPDATE');
@@ -238,7 +236,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     itOn('postgres', 'hides its local settings from the statements of other connections, even from failing ones', async () => {
-      const { database } = await start(RECOMMENDED);
+      const { database } = await start();
       const read = `SELECT current_setting('app.tenant', true) AS tenant`;
       const work = () =>
         source().transaction(async (manager) => {
@@ -250,7 +248,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     itOn('postgres', 'holds a session lock until the real commit', async () => {
-      const { database } = await start(RECOMMENDED);
+      const { database } = await start();
       const isFree = async () => (await select<{ free: boolean }>(rival(), 'SELECT pg_try_advisory_xact_lock(7) AS free'))[0]?.free;
       const work = async () => {
         const runner = source().createQueryRunner();
@@ -266,7 +264,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     async function deliver(...handlers: (() => Promise<unknown>)[]) {
       const errors: unknown[] = [];
       const service = await start({
-        rocketmq: { defaults: '0.6', observers: [{ ended: ({ error }) => void errors.push(error?.message) }] },
+        rocketmq: { observers: [{ ended: ({ error }) => void errors.push(error?.message) }] },
       });
       await execute(rival(), 'DELETE FROM locks', 'INSERT INTO locks VALUES (1, 0)');
       await service.listen(world.topic, (at) => handlers[at]?.(), { maxReconsumeTimes: 0 });
@@ -298,7 +296,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     it('lets the last of two concurrent calls see both writes, at the level that the module chooses or advises', async () => {
-      const service = await start(RECOMMENDED);
+      const service = await start();
       const [bothWritten, counts] = [signal(), [] as number[]];
       let calls = 0;
       const handler = async (value: number) => {
@@ -316,14 +314,14 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     it('logs no warning when a listener searches a table after its write', async () => {
-      const service = await start({ ...RECOMMENDED, ...(world.dialect === 'mysql' && { isolationLevel: 'READ COMMITTED' }) });
+      const service = await start(world.dialect === 'mysql' ? { isolationLevel: 'READ COMMITTED' } : {});
       await service.listen(world.topic, () => write('a').then(() => source().manager.count(Write)));
       await service.template.send(world.topic, 1).then(() => world.testing.drain({ timeoutMs: 60_000 }));
       expect([await written(), service.warnings, service.levelWarnings]).toEqual([['a'], [], []]);
     });
 
     itOn('mysql', 'announces a missing isolation level once, and logs the statement that raises the level without its values', async () => {
-      const service = await start(RECOMMENDED);
+      const service = await start();
       const lock = () => source().query(`/* secret */ SELECT id FROM writes WHERE id = 'secret' FOR UPDATE`);
       await service.listen(world.nextTopic, lock, { group: 'stated', idempotent: { isolationLevel: 'READ COMMITTED' } });
       expect(service.levelWarnings).toEqual([]);
@@ -352,7 +350,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     itOn('mysql', 'refuses to read from a snapshot that is older than its lock', async () => {
-      const { database } = await start(RECOMMENDED);
+      const { database } = await start();
       const work = async () => {
         await source().manager.count(Write);
         return source().transaction((manager) => manager.query('SELECT id FROM locks FOR UPDATE').then(() => manager.count(Write)));
@@ -381,13 +379,12 @@ export function innerTransactionsOfPrisma(world: World, rival: () => Library): v
           .catch(String);
         await client().$executeRawUnsafe(insert('a'));
       };
-      await expect((await start()).database.transaction(work)).rejects.toThrow('was rolled back');
-      await (await start(RECOMMENDED)).database.transaction(work);
+      await (await start()).database.transaction(work);
       expect([await world.count('carts WHERE total = 100'), await written()]).toEqual([1, ['a']]);
     });
 
     it('runs an operation again in each batch that contains it', async () => {
-      const { database } = await start(RECOMMENDED);
+      const { database } = await start();
       const operation = client().$executeRawUnsafe('INSERT INTO effects VALUES (1)');
       await database.transaction(() => Promise.all([1, 2].map(() => client().$transaction([operation]))));
       expect(await world.count('effects')).toBe(2);

@@ -17,7 +17,7 @@ export const refusal = new Error('out of stock');
 export function helpers(world: World, rival: () => Library) {
   beforeEach(() => execute(rival(), 'DELETE FROM writes'));
   return {
-    start: (options: Parameters<World['start']>[0] = {}) => world.start({ joinTransactions: true, relay: false, ...options }),
+    start: (options: Parameters<World['start']>[0] = {}) => world.start({ relay: false, ...options }),
     written: async () => (await select<{ id: string }>(rival(), 'SELECT id FROM writes ORDER BY id')).map(({ id }) => id),
     write: async (id: string) => world.library.ordinary.inserts[0]?.(id),
     source: () => world.library.adapter.pool as DataSource,
@@ -78,17 +78,17 @@ export function joiningContract(world: World, rival: () => Library): void {
     it('loses no update when its transactions lock one row in parallel', async () => {
       const { database } = await start();
       await execute(rival(), 'DELETE FROM locks', 'INSERT INTO locks VALUES (1, 0)');
+      const { transactions, isByHand } = world.library.ordinary;
       let count = 0;
       const add = (begin: Begin) =>
-        begin(async (run) => {
+        begin(async (run, nested) => {
           await run('SELECT count FROM locks WHERE id = 1 FOR UPDATE');
           const read = count;
           await run(`UPDATE locks SET count = ${read + 1}`);
-          // A nested transaction must not wait for the one around it.
-          await begin(async (inner) => void (await inner('SELECT count FROM locks FOR UPDATE')));
+          // A nested transaction must not wait for the one around it. Inside one that was begun by hand, only its own savepoints are nested.
+          await (isByHand?.(begin) === true ? nested : begin)?.(async (inner) => void (await inner('SELECT count FROM locks FOR UPDATE')));
           count = read + 1;
         });
-      const { transactions } = world.library.ordinary;
       for (const begin of transactions) await database.transaction(() => Promise.all([begin, begin, begin].map(add)));
       expect(await world.count(`locks WHERE count = ${3 * transactions.length}`)).toBe(1);
     });
@@ -105,7 +105,8 @@ export function joiningContract(world: World, rival: () => Library): void {
     });
 
     it('frees its key at the timeout, although its statement still waits for a lock', async () => {
-      const service = await start();
+      // At SERIALIZABLE, the read with which TypeORM begins a save would wait in place of the insert.
+      const service = await start({ isolationLevel: 'READ COMMITTED' });
       const handler = (_value: number, context: { getAttempt(): number }) => write(context.getAttempt() === 1 ? 'locked' : 'free');
       await service.listen(world.topic, handler, { handlerTimeoutMs: 60_000, retry: { backoff: [1000] } });
       await whileInserted('locked', async () => {
@@ -135,7 +136,7 @@ export function joiningContract(world: World, rival: () => Library): void {
       expect([await written(), await world.count('rocketmq_idempotency')]).toEqual([[], 0]);
     });
 
-    it('commits separately without the option, which is logged once', async () => {
+    it('commits separately with joinTransactions: false, which is logged once', async () => {
       const { database, warnings } = await start({ joinTransactions: false });
       const work = async () => {
         for (const id of ['a', 'b']) await world.library.ordinary.transactions[0]?.(async (run) => void (await run(insert(id))));
@@ -369,8 +370,12 @@ export function mysqlStatements(world: World, rival: () => Library): void {
       const { database } = await start();
       await source().query(`CREATE PROCEDURE half() BEGIN ${insert('half')}; SIGNAL SQLSTATE '45000'; END`);
       const work = async () => world.library.ordinary.transactions[1]?.(async (run) => void (await run('CALL half()'))).catch(String);
-      await expect(database.transaction(work)).rejects.toThrow(TransactionEndedError);
-      expect(await written()).toEqual([]);
+      await database.transaction(() =>
+        write('a')
+          .then(work)
+          .then(() => write('b')),
+      );
+      expect(await written()).toEqual(['a', 'b']);
     });
 
     it('does not return a changed session to the pool after a failure', async () => {
@@ -385,7 +390,7 @@ export function mysqlStatements(world: World, rival: () => Library): void {
     });
 
     it('lets code write while it reads the stream of a query builder', async () => {
-      const { database } = await world.start({ rocketmq: { defaults: '0.6' } });
+      const { database } = await world.start();
       await execute(
         rival(),
         `INSERT INTO writes VALUES ${numbers(300)

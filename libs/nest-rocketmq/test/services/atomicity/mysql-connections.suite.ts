@@ -19,7 +19,7 @@ export function mysqlConnections(world: World, url: () => string): void {
       callbacks.on('connection', (connection) => void connection.query(onConnect));
       pools.push(callbacks);
       const pool = callbacks.promise();
-      const service = await world.start({ adapter: mysql2Adapter(pool), rocketmq: { defaults: '0.6' }, relay: false, ...options });
+      const service = await world.start({ adapter: mysql2Adapter(pool), relay: false, ...options });
       const connect = promisify<PoolConnection>(callbacks.getConnection.bind(callbacks));
       const play = (...texts: string[]) =>
         service.database.transaction(async () => {

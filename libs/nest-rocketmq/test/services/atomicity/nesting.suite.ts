@@ -7,7 +7,6 @@ import { insert } from '../database/ordinary-code.js';
 import { execute, select, type Service } from '../database/service.js';
 import { usesOldest } from '../database/versions.js';
 import type { World } from '../database/world.js';
-import { optionsOf, type Mode } from './modes.js';
 import {
   all,
   caught,
@@ -42,10 +41,10 @@ function beside(parallel: Code, before: Code, after: Code): Code {
   return all(caught(nested(before, begun.fire, done.wait, after)), other);
 }
 
-export function nestingContract(world: World, rival: () => Library, dialect: keyof typeof PUT, mode: Mode): void {
-  describe(`a nested transaction (with ${mode})`, () => {
+export function nestingContract(world: World, rival: () => Library, dialect: keyof typeof PUT): void {
+  describe('a nested transaction', () => {
     let service: Service;
-    beforeEach(async () => (service = await world.start({ ...optionsOf(mode), relay: false })));
+    beforeEach(async () => (service = await world.start({ relay: false })));
 
     function refusedAsParallel() {
       const text = world.library.ordinary.suspendsParent === true ? 'is open on this transaction' : 'code that ran in parallel';

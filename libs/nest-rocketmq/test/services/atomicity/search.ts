@@ -16,7 +16,6 @@ import type { Library } from '../database/libraries.js';
 import { execute, numbers, select, type Service } from '../database/service.js';
 import type { World } from '../database/world.js';
 import { Attempt } from './attempt.js';
-import { optionsOf, type Mode } from './modes.js';
 import { ENTRIES, programsOf, type Entry, type Program } from './programs.js';
 
 const TIMEOUT_MS = 60_000;
@@ -53,7 +52,7 @@ export class Search {
   constructor(
     private readonly world: World,
     private readonly rival: Library,
-    private readonly options: { readonly seed: number; readonly count: number; readonly mode: Mode },
+    private readonly options: { readonly seed: number; readonly count: number; readonly joinTransactions: boolean },
   ) {
     this.cases = programsOf(options.seed, options.count).map((program) => ({ ...program, attempts: [], stuck: signal(), isDone: false }));
   }
@@ -67,27 +66,17 @@ export class Search {
       if (fate !== 'retry') this.caseAt(Number(context.getMessage().body)).isDone = true;
     };
     const providers = ENTRIES.slice(0, -2).map((entry, at) => this.listener(entry, `entry${at}`));
-    this.service = await world.start({ ...optionsOf(this.options.mode, { observers: [{ ended }] }), providers });
+    this.service = await world.start({ joinTransactions: this.options.joinTransactions, rocketmq: { observers: [{ ended }] }, providers });
     const calls = Promise.all(cases.map(({ entry }, at) => this.enter(entry, at)));
     await eventually(async () => {
       // Time moves when every running attempt is stuck, or when the failed ones wait for their next delivery.
-      if (this.running.size === 0 || (await this.isOutboxBlocked())) await world.testing.advance(TIMEOUT_MS);
+      if (this.running.size === 0) await world.testing.advance(TIMEOUT_MS);
       return cases.every(({ isDone }) => isDone);
     });
     await calls;
     await Promise.all(cases.flatMap(({ attempts }) => attempts.map((attempt) => attempt.ended())));
     await this.service.outboxSent();
     return [...(await this.compare()), ...(await this.checkPool())];
-  }
-
-  /**
-   * Without `defaults`, a savepoint that undoes a send leaves a gap lock on the outbox of MySQL 8. If that attempt then gets stuck,
-   * the other senders are stuck too, and only its timeout can free them.
-   */
-  private async isOutboxBlocked(): Promise<boolean> {
-    if (this.world.dialect !== 'mysql' || this.options.mode === 'defaults') return false;
-    const waiting = `SELECT 1 FROM information_schema.processlist WHERE info LIKE 'INSERT INTO rocketmq_outbox %' AND time >= 2`;
-    return (await select(this.rival, waiting)).length > 0;
   }
 
   private caseAt(at: number): Case {
@@ -152,7 +141,7 @@ export class Search {
   private newAttempt(at: number): Attempt {
     const { world, rival, service, options } = this;
     const { attempts, entry, stuck } = this.caseAt(at);
-    const parts = { service, library: world.library, rival, topic: world.nextTopic, mode: options.mode };
+    const parts = { service, library: world.library, rival, topic: world.nextTopic, joinTransactions: options.joinTransactions };
     const followsStall = attempts.some(({ hasStalled }) => hasStalled);
     const faults = { areOn: attempts.length === 0, canWait: entry !== 'sendInTransaction', row: at, followsStall };
     const attempt = new Attempt(parts, `${at}/${attempts.length}`, faults);

@@ -18,7 +18,6 @@ import type { World } from '../database/world.js';
 import { helpers, refusal } from './joining.suite.js';
 import { causeText } from '../../../src/supervision/driver-errors.js';
 
-const RECOMMENDED = { rocketmq: { defaults: '0.6' } } as const;
 const IDLE = {
   postgres: { setting: 'idle_in_transaction_session_timeout', value: 100, id: 'pg_backend_pid()', session: 'pg_stat_activity WHERE pid' },
   mysql: { setting: 'wait_timeout', value: 1, id: 'CONNECTION_ID()', session: 'information_schema.processlist WHERE id' },
@@ -28,8 +27,8 @@ export function surroundingsContract(world: World, rival: () => Library, url: ()
   describe('a transaction and its surroundings', () => {
     const { start, written, write } = helpers(world, rival);
 
-    it.each([{}, RECOMMENDED])('lets hooks write in the context of their caller after a commit and a rollback (%j)', async (options) => {
-      const { database } = await start(options);
+    it('lets hooks write in the context of their caller after a commit and a rollback', async () => {
+      const { database } = await start();
       const tenant = new AsyncLocalStorage<string>();
       const hook = () => database.transaction((tx) => world.library.write(tx, insert(String(tenant.getStore()))));
       const { transactional = (work: () => Promise<void>) => work() } = world.library.ordinary;
@@ -40,8 +39,8 @@ export function surroundingsContract(world: World, rival: () => Library, url: ()
       expect(await written()).toEqual(['a', 'b']);
     });
 
-    it("stores the write of a hook that finds the transaction in the application's own storage, as release 0.6.0 did", async () => {
-      const { database, warnings } = await start(RECOMMENDED);
+    it("stores the write of a hook that finds the transaction in the application's own storage", async () => {
+      const { database, warnings } = await start();
       const storage = new AsyncLocalStorage<unknown>();
       const hook = () => world.library.ordinary.runIn(storage.getStore())(insert('a'));
       await database.transaction((tx) => storage.run(tx, () => database.afterCommit(hook)));
@@ -73,7 +72,7 @@ export function surroundingsContract(world: World, rival: () => Library, url: ()
     // The shortest timeout of MySQL is a second.
     if (isLong || world.dialect === 'postgres' || ['typeOrm', 'prisma'].includes(name))
       it.each(['a write', 'the commit'])('names the idle timeout that closes its connection before %s', async (next) => {
-        const { database, warnings } = await start(RECOMMENDED);
+        const { database, warnings } = await start();
         const { setting, value, id, session } = IDLE[world.dialect];
         const { adapter } = world.library;
         const result = database.transaction(async (tx) => {
@@ -109,7 +108,7 @@ function drizzleReplicas(world: World, url: () => string): void {
     let replicaReads = 0;
     const db = core.withReplicas(on(primary), [on(replica)], ([first]) => ((replicaReads += 1), first!));
     const adapter = drizzleAdapter(db, (load('drizzle-orm') as typeof Drizzle).sql);
-    const { app, database } = await world.start({ ...RECOMMENDED, relay: false }, { ...world.library, adapter });
+    const { app, database } = await world.start({ relay: false }, { ...world.library, adapter });
     const readOn = async (from: typeof db) => [...(await from.select().from(effects)), ...(await from.query.effects.findMany())].length;
     const read = () => readOn(db);
     // Version 1 reads from a replica only on request.

@@ -2,14 +2,13 @@
 import { held } from '../database/dialect.suite.js';
 import type { Service } from '../database/service.js';
 import type { World } from '../database/world.js';
-import { optionsOf } from './modes.js';
 
 type Work = (transaction: unknown) => Promise<unknown>;
 
 export function undoneSends(world: World): void {
   describe.each(['template.send', 'outbox.add'])('a message from %s in an inner transaction', (method) => {
     let service: Service;
-    beforeEach(async () => (service = await world.start({ ...optionsOf('defaults'), relay: false })));
+    beforeEach(async () => (service = await world.start({ relay: false })));
 
     const inModule = (work: Work) => service.database.transaction(work);
     const inLibrary = (work: Work): Promise<unknown> => {
@@ -29,7 +28,7 @@ export function undoneSends(world: World): void {
       expect(open((tx) => work(tx).then(() => Promise.reject(new Error('sold out'))))).rejects.toThrow('sold out');
 
     async function relayed() {
-      await (await world.start(optionsOf('defaults'))).outboxSent();
+      await (await world.start()).outboxSent();
       return (await world.testing.published(world.topic)).map(({ body }) => String(body));
     }
 

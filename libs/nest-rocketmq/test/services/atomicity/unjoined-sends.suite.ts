@@ -10,8 +10,8 @@ const afterRead = (begin: Begin) => (work: () => Promise<void>) => begin(async (
 export function unjoinedSqlSends(world: World): void {
   const options = { isolationLevel: 'READ COMMITTED' } as const;
 
-  unjoinedSends(async (rocketmq) => {
-    const service = await world.start({ ...options, rocketmq });
+  unjoinedSends(async () => {
+    const service = await world.start(options);
     const { transactions, transactional, isByHand, isByHandUnseen } = world.library.ordinary;
     const ways = [transactions, transactional ?? []].flat().map((begin) => {
       const isManual = isByHand?.(begin) === true;
@@ -30,7 +30,7 @@ export function unjoinedSqlSends(world: World): void {
   });
 
   it('logs no warning once a statement has ended the transaction or made it read-only', async () => {
-    const { template, warnings } = await world.start({ ...options, rocketmq: { defaults: '0.6' } });
+    const { template, warnings } = await world.start(options);
     // MySQL cannot change the access mode of an open transaction, and commits implicitly before DDL.
     const statements = ['/* by hand */ COMMIT', world.dialect === 'postgres' ? 'SET TRANSACTION READ ONLY' : 'DROP TABLE IF EXISTS absent'];
     for (const begin of world.library.ordinary.transactions)
@@ -44,7 +44,7 @@ export function unjoinedSqlSends(world: World): void {
   });
 
   it('warns about a database.transaction inside a transaction of the library alone, unless it joins that transaction', async () => {
-    const service = await world.start({ ...options, rocketmq: { defaults: '0.6' } });
+    const service = await world.start(options);
     const { transactions, transactional } = world.library.ordinary;
     const work = async () => {
       await service.database.transaction(() => service.template.send(world.topic, 1));
@@ -59,7 +59,7 @@ export function unjoinedSqlSends(world: World): void {
 }
 
 export function sendsOnConnections(world: World): void {
-  const start = () => world.start({ isolationLevel: 'READ COMMITTED', rocketmq: { defaults: '0.6' } });
+  const start = () => world.start({ isolationLevel: 'READ COMMITTED' });
 
   it('logs no warning in a transaction that is begun by hand as read-only', async () => {
     const { template, warnings } = await start();
@@ -121,7 +121,7 @@ export function sendsOnConnections(world: World): void {
 
 export function sendsInInnerHooks(world: World): void {
   it('logs no warning in the commit hook of an independent inner transaction', async () => {
-    const { template, warnings } = await world.start({ isolationLevel: 'READ COMMITTED', rocketmq: { defaults: '0.6' } });
+    const { template, warnings } = await world.start({ isolationLevel: 'READ COMMITTED' });
     const { transactions, transactional = transactions[0]! } = world.library.ordinary;
     warnings.length = 0;
     await transactional(
@@ -133,7 +133,7 @@ export function sendsInInnerHooks(world: World): void {
 
 export function suspendedSends(world: World): void {
   it('logs no warning for a send in a method that suspends the transaction, but warns about a send after that method', async () => {
-    const { template, warnings } = await world.start({ isolationLevel: 'READ COMMITTED', rocketmq: { defaults: '0.6' } });
+    const { template, warnings } = await world.start({ isolationLevel: 'READ COMMITTED' });
     const { transactions, transactional = transactions[0]! } = world.library.ordinary;
     warnings.length = 0;
     const work = async () => {

@@ -152,7 +152,7 @@ export function lockingContract(world: World): void {
     const add = (tx: unknown, shardingKey: string) => outbox.add(tx, world.topic, 1, { shardingKey });
     const { adapter } = world.library;
     const sql = dialectOf(world.dialect).outbox('rocketmq_outbox');
-    // As a process of release 0.4.0 does.
+    // The holder locks its keys at once, as in a transaction whose COMMIT the module cannot see.
     const lock = (tx: unknown, key: string) => sql.lockKeys((text, values = []) => adapter.query(tx, text, values), [key]);
     const locked = signal();
     const waiters = Promise.all(keys.map((key) => locked.fired.then(() => database.transaction((tx) => add(tx, key)))));

@@ -14,7 +14,7 @@ import { importPrisma8, prisma8, prisma8Client, prisma8Contract, prisma8Pool, ru
 import { execute, numbers } from './service.js';
 import { World } from './world.js';
 
-const RECOMMENDED = { rocketmq: { defaults: '0.6' }, relay: false } as const;
+const NO_RELAY = { relay: false } as const;
 const running = useServer('postgres', () => Postgres.start());
 const create = (client: Queries, id: string) => client.orm.public.Write.create({ id });
 const undo = () => Promise.reject(refusal);
@@ -65,7 +65,7 @@ describe('Prisma 8', () => {
       const library = await prisma8('postgres', running.server.url, clientOptions, poolOptions);
       closers.push(() => library.close());
       const providers = [{ provide: 'db', useValue: library.db }];
-      const { app, database, outbox, template, warnings } = await world.start({ ...RECOMMENDED, providers }, library);
+      const { app, database, outbox, template, warnings } = await world.start({ ...NO_RELAY, providers }, library);
       closers.push(() => app.close());
       const transaction = <T>(work: (tx: Queries) => PromiseLike<T>) => database.transaction(async (tx) => work(tx as Queries));
       return { ...library, database, transaction, outbox, template, warnings, run: runOnPrisma8(library.db) };
@@ -174,7 +174,7 @@ describe('Prisma 8', () => {
       const db = observed(await prisma8Client({ pg: pool }));
       closers.push(() => pool.end());
       const providers = [{ provide: 'db', useValue: db }];
-      const { app, database, warnings } = await world.start({ ...RECOMMENDED, providers, adapter: prisma8Adapter(db, pool) });
+      const { app, database, warnings } = await world.start({ ...NO_RELAY, providers, adapter: prisma8Adapter(db, pool) });
       closers.push(() => app.close());
       await database.transaction(() => Promise.allSettled([create(db, 'kept'), db.transaction((tx) => create(tx, 'inner').then(undo))]));
       await expect(database.transaction(() => create(db, 'undone').then(undo))).rejects.toBe(refusal);
@@ -214,7 +214,7 @@ describe('Prisma 8', () => {
       const pool = new pg.Pool({ connectionString: running.server.url });
       closers.push(() => pool.end());
       const providers = [{ provide: 'db', useValue: await prisma8Client({ pg: pool }) }];
-      const { app, warnings } = await world.start({ ...RECOMMENDED, providers, adapter: pgAdapter(pool) });
+      const { app, warnings } = await world.start({ ...NO_RELAY, providers, adapter: pgAdapter(pool) });
       closers.push(() => app.close());
       expect(warnings).toEqual([expect.stringMatching(/do not join transactions.* db in App \(Prisma 8\).* needs prisma8Adapter/)]);
     });
@@ -222,7 +222,7 @@ describe('Prisma 8', () => {
     it('refuses to start with a client that has connections of its own', async () => {
       const [db, pool] = [await prisma8Client({ url: running.server.url }), new pg.Pool({ connectionString: running.server.url })];
       closers.push(() => Promise.all([db.close(), pool.end()]));
-      await expect(world.start({ ...RECOMMENDED, adapter: prisma8Adapter(db, pool) })).rejects.toThrow(
+      await expect(world.start({ ...NO_RELAY, adapter: prisma8Adapter(db, pool) })).rejects.toThrow(
         'does not support a client that has connections of its own. Create the client with postgres({ contract, pg: pool })',
       );
     });

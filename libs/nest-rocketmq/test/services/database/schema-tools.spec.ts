@@ -105,7 +105,6 @@ function databasesOn(dialect: DatabaseDialect, start: () => Promise<{ readonly u
   }
   const apply = (url: string, ...statements: string[]) => using(url, (library) => execute(library, ...statements));
   return {
-    apply,
     catalogOf: async (url: string) =>
       (await using(url, (library) => select<{ line: string }>(library, CATALOG[dialect]))).map(({ line }) => line).sort(),
     create: async (...statements: string[]) => {
@@ -120,7 +119,7 @@ function databasesOn(dialect: DatabaseDialect, start: () => Promise<{ readonly u
 }
 
 describe('on PostgreSQL', () => {
-  const { create, apply, catalogOf } = databasesOn('postgres', () => Postgres.start());
+  const { create, catalogOf } = databasesOn('postgres', () => Postgres.start());
 
   // Compiling the WebAssembly engine takes most of the time of this file.
   itInLongSet('prisma db push leaves the tables as they are, and creates the same ones', async () => {
@@ -128,8 +127,6 @@ describe('on PostgreSQL', () => {
     const expected = await catalogOf(existing);
     const [output] = await Promise.all([prismaPush(existing), prismaPush(empty)]);
     expect(output).toContain('already in sync');
-    // A Prisma model cannot declare the partial index, which only earlier releases read.
-    await apply(empty, ...databaseSchema('postgres').filter((text) => text.includes('_by_key')));
     for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
   });
 

@@ -38,8 +38,6 @@ export class Service {
   readonly database: RocketMQDatabase<unknown>;
   readonly outbox: RocketMQOutbox<unknown>;
   readonly template: RocketMQTemplate;
-  /** What startup has logged about the risks of running without the option `defaults`. */
-  readonly riskWarning: string | undefined;
   /** What has been logged about listeners on MySQL that have no isolation level. */
   readonly levelWarnings: readonly string[] = [];
 
@@ -53,8 +51,6 @@ export class Service {
     this.database = app.get(RocketMQDatabase);
     this.outbox = app.get(RocketMQOutbox);
     this.template = app.get(RocketMQTemplate);
-    const at = warnings.findIndex((text) => text.includes('keeps the behavior of earlier releases'));
-    this.riskWarning = at === -1 ? undefined : warnings.splice(at, 1)[0];
   }
 
   static async start(

@@ -35,11 +35,11 @@ export function sharedProducerGroup(world: World): void {
     expect(await answers(restarted, half)).toEqual(['commit', 'unknown']);
   });
 
-  it('rolls back a message of release 0.6.0 only in a service that sends to its topic', async () => {
+  it('rolls back a message without an owner only in a service that sends to its topic', async () => {
     const [owner, other] = [await world.start(), await startOther()];
     const half = await send(owner, 1);
-    const earlier = { ...half, properties: new Map([...half.properties].filter(([name]) => name !== 'NEST_TX_OWNER')) };
-    for (const message of [half, earlier]) expect(await answers(other, message)).toEqual(['unknown', 'unknown']);
-    expect(await answers(owner, earlier)).toEqual(['commit', 'rollback']);
+    const ownerless = { ...half, properties: new Map([...half.properties].filter(([name]) => name !== 'NEST_TX_OWNER')) };
+    for (const message of [half, ownerless]) expect(await answers(other, message)).toEqual(['unknown', 'unknown']);
+    expect(await answers(owner, ownerless)).toEqual(['commit', 'rollback']);
   });
 }

@@ -15,8 +15,8 @@ export function sqlBackend(world: World): void {
       return { app, warnings, testing: world.testing, topic: world.topic, nextTopic: world.nextTopic };
     });
 
-    it('hides the rows of joined sends from a relay that knows only the destinations of release 0.5.0', async () => {
-      const { app, database, template, outbox } = await world.start({ rocketmq: { defaults: '0.6' }, relay: false });
+    it('stores joined sends under other destinations than the messages of outbox.add', async () => {
+      const { app, database, template, outbox } = await world.start({ relay: false });
       await database.transaction((tx) => Promise.all([template.send(world.topic, 1), outbox.add(tx, world.topic, 2)]));
       const scope = { destinations: new Destinations(app.get(RocketMQConnection)).own, nowMs: 0 };
       const table = new OutboxTable(new TransactionRunner(world.library.adapter), 'rocketmq_outbox');
@@ -25,7 +25,7 @@ export function sqlBackend(world: World): void {
     });
 
     it('warns that a SqlIdempotencyStore has no outbox', async () => {
-      const { template, warnings } = await world.start({ rocketmq: { defaults: '0.6' } });
+      const { template, warnings } = await world.start();
       const store = new SqlIdempotencyStore({ adapter: world.library.adapter });
       await store.run(
         { group: 'billing', key: 'a', ttlMs: 60_000, leaseMs: 60_000 },

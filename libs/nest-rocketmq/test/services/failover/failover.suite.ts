@@ -105,7 +105,7 @@ class Shop {
     const options = { isolationLevel: 'READ COMMITTED', tables: { outbox: `outbox_${this.at}` } } as const;
     const service = (this.service = await Service.start(world.testing, library, {
       ...options,
-      rocketmq: { defaults: '0.6', sendInterceptors: [intercept] },
+      rocketmq: { sendInterceptors: [intercept] },
     }));
     const charge = async (order: number, context: RocketMQContext) => {
       this.calls.add(context);

@@ -28,7 +28,7 @@ describe('the relay on MongoDB during a lasting fault', () => {
     healthy = await RocketMQTesting.start({ broker: { autoCreateTopicEnable: false }, topics: ['healthy'] });
     app = await Test.createTestingModule({
       imports: [
-        RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: healthy.namesrvAddr }),
+        RocketMQModule.forRoot({ namesrvAddr: healthy.namesrvAddr }),
         RocketMQDatabaseModule.forRoot({ adapter: mongodbAdapter(client), createTables: true, relay: { backoffMaxMs: 5000 } }),
       ],
     }).compile();

@@ -63,7 +63,7 @@ export class MongoWorld {
     const { testing, topic, nextTopic } = this;
     @Module({
       imports: [
-        RocketMQTestingModule.forRoot({ testing, options: { defaults: '0.6', producer: { group: 'service' }, ...rocketmq } }),
+        RocketMQTestingModule.forRoot({ testing, options: { producer: { group: 'service' }, ...rocketmq } }),
         module ?? RocketMQDatabaseModule.forRoot({ adapter: mongodbAdapter(this.client), createTables: true, ...options }),
         RocketMQHealthModule.register({ outboxAgeMaxMs: 3_600_000, timeoutMs: 3_600_000 }),
         ...imports,

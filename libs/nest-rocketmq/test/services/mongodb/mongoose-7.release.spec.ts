@@ -12,7 +12,7 @@ describe('the MongoDB backend on Mongoose 7', () => {
   backendContract((rocketmq) => world.start({ rocketmq, adapter: mongooseAdapter(connection) }));
   describe('with ordinary models', () => mongooseCode(world, mongoose7));
 
-  it('sends the rows that 0.7.0 stored without a position, once they have been repaired as the manual describes', async () => {
+  it('sends the rows that were stored without a position, once they have been repaired as the manual describes', async () => {
     const { database, template } = await world.start({ adapter: mongooseAdapter(connection), relay: false });
     await database.transaction(() => template.sendBatch(world.topic, [1, 2]));
     const outbox = world.db.collection('rocketmq_outbox');

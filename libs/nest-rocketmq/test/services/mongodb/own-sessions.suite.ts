@@ -35,10 +35,8 @@ export function ownSessions(world: MongoWorld): void {
   });
   afterAll(() => connection.close());
 
-  unjoinedSends(async ({ defaults }) => {
-    const service = await world.start({ adapter: mongooseAdapter(connection), rocketmq: { defaults } });
-    // Without the option `defaults`, startup lists its risks.
-    if (defaults === undefined) service.warnings.length = 0;
+  unjoinedSends(async () => {
+    const service = await world.start({ adapter: mongooseAdapter(connection) });
     const ways: OwnTransaction[] = [
       { isManual: false, begin: (work) => connection.transaction(work) },
       { isManual: false, begin: (work) => connection.getClient().withSession((session) => session.withTransaction(work)) },

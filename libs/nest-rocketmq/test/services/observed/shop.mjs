@@ -97,7 +97,7 @@ class AppModule {}
 Module({
   imports: [
     ObserveModule.forRoot({ endpoint, appKey: 'key', appSecret: 'secret', serviceId: 'shop', flushInterval: 1000 }),
-    RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr: process.env.NAMESRV_ADDR, ensureTopics: 'create' }),
+    RocketMQModule.forRoot({ namesrvAddr: process.env.NAMESRV_ADDR, ensureTopics: 'create' }),
     ...library.imports,
     RocketMQDatabaseModule.forRootAsync({
       inject: library.tokens,

@@ -8,14 +8,14 @@ import { mikroOrm, requireIn, type Manager, type MikroOrmPackage, type OrmFolder
 import { numbers } from '../database/service.js';
 import type { World } from '../database/world.js';
 
-const RECOMMENDED = { rocketmq: { defaults: '0.6' }, isolationLevel: 'READ COMMITTED' } as const;
+const READ_COMMITTED = { isolationLevel: 'READ COMMITTED' } as const;
 
 export function mikroOrmDetails(world: World, tools: OrmFolder, url: () => string): void {
   const ends: (() => Promise<unknown>)[] = [];
   const start = async (options: object = {}) => {
     const library = await mikroOrm(tools, world.dialect, url(), options);
     ends.push(() => library.close());
-    const { database, outbox } = await world.start(RECOMMENDED, library);
+    const { database, outbox } = await world.start(READ_COMMITTED, library);
     return { database, outbox, orm: library.client, em: library.client.em.fork(), entity: library.entity };
   };
   afterAll(() => Promise.all(ends.map((end) => end())));

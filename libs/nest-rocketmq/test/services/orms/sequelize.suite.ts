@@ -8,7 +8,7 @@ import { sequelize, type Sequelize } from '../database/orms.js';
 import { numbers } from '../database/service.js';
 import type { World } from '../database/world.js';
 
-const RECOMMENDED = { rocketmq: { defaults: '0.6' }, isolationLevel: 'READ COMMITTED' } as const;
+const READ_COMMITTED = { isolationLevel: 'READ COMMITTED' } as const;
 type Transaction = Awaited<ReturnType<Sequelize['transaction']>>;
 
 /** The interface of `cls-hooked`, whose own hooks would stay enabled for the rest of the process. */
@@ -35,7 +35,7 @@ export function sequelizeDetails(world: World, url: () => string): void {
   };
 
   it('rolls back findOrCreate, and continues after a duplicate key and a failed nested transaction', async () => {
-    const { database } = await world.start(RECOMMENDED);
+    const { database } = await world.start(READ_COMMITTED);
     const work = async (transaction: unknown) => {
       await writes().findOrCreate({ where: { id: 'a' } });
       await expect(writes().create({ id: 'a' })).rejects.toMatchObject({ name: 'SequelizeUniqueConstraintError' });
@@ -53,7 +53,7 @@ export function sequelizeDetails(world: World, url: () => string): void {
   });
 
   it('runs afterCommit hooks only after the real commit, and drops those of an inner transaction that has failed', async () => {
-    const { database } = await world.start(RECOMMENDED);
+    const { database } = await world.start(READ_COMMITTED);
     const seen: string[] = [];
     const note = (transaction: Transaction, text: string) => transaction.afterCommit(() => seen.push(text));
     const work = async (own: unknown) => {
@@ -74,7 +74,7 @@ export function sequelizeDetails(world: World, url: () => string): void {
   });
 
   it("adds to the outbox in Sequelize's own transaction, and refuses one that has ended", async () => {
-    const { outbox } = await world.start(RECOMMENDED);
+    const { outbox } = await world.start(READ_COMMITTED);
     const body = Buffer.from(numbers(256));
     const add = (tx: unknown, payload = body) => outbox.add(tx, world.topic, payload, { codec: rawCodec, shardingKey: 'key' });
     const undone = await client().transaction();
@@ -88,7 +88,7 @@ export function sequelizeDetails(world: World, url: () => string): void {
     { end: 'commit', kept: ['outside', 'plain', 'service'] },
     { end: 'rollback', kept: ['outside'] },
   ])('lets writes, sends and hooks follow the $end of a transaction of useCLS', async ({ end, kept }) => {
-    const service = await world.start(RECOMMENDED);
+    const service = await world.start(READ_COMMITTED);
     const { database, template } = service;
     const hooks: string[] = [];
     const place = async (id: string) => {
@@ -115,7 +115,7 @@ export function sequelizeDetails(world: World, url: () => string): void {
   });
 
   it('wraps the methods of a transaction of useCLS once, however many sends and hooks wait for its end', async () => {
-    const service = await world.start(RECOMMENDED);
+    const service = await world.start(READ_COMMITTED);
     const hooks: number[] = [];
     const wrappers = new Set<unknown>();
     const request = async (transaction?: object) => {
@@ -134,7 +134,7 @@ export function sequelizeDetails(world: World, url: () => string): void {
     const { proxyOf, inRequest } = instrumented();
     const library = await sequelize(world.dialect, url());
     const observed = proxyOf(library.client);
-    const service = await world.start(RECOMMENDED, { ...library, adapter: sequelizeAdapter(observed) });
+    const service = await world.start(READ_COMMITTED, { ...library, adapter: sequelizeAdapter(observed) });
     const send = (payload: number) => service.template.send(world.topic, payload);
     // `withCls` enables CLS for every instance.
     await withCls(() =>
@@ -151,33 +151,30 @@ export function sequelizeDetails(world: World, url: () => string): void {
     expect([await world.published(), service.warnings]).toEqual([[2], []]);
   });
 
-  it.each([{}, RECOMMENDED.rocketmq])(
-    'runs work that cannot join a transaction of useCLS on its own, with the options %j',
-    async (given) => {
-      const { database, template, warnings } = await world.start({ rocketmq: { ...given, producer: { group: world.topic } } });
-      const write = (id: string) => (transaction: unknown) => writes().create({ id }, { transaction });
-      const transactional = () => database.sendInTransaction({ destination: world.topic, payload: 'half' }, write('half'));
-      const options = { selector: <Queue>(queues: readonly Queue[]) => queues[0] as Queue };
-      const request = async () => {
-        await transactional();
-        await template.send(world.topic, 'one', options);
-        await template.sendBatch(world.topic, ['batch'], options);
-        await database.transaction(write('strict'), { isolationLevel: 'SERIALIZABLE' });
-        await expect(database.transaction(transactional)).rejects.toThrow('cannot join');
-        throw refusal;
-      };
-      expect(await withCls(request)).toBe(refusal);
-      await eventually(async () => (await world.published()).length >= 3);
-      expect([await world.count('writes'), (await world.published<string>()).sort()]).toEqual([2, ['batch', 'half', 'one']]);
-      expect(warnings.filter((text) => /cannot join its|commits on its own/.test(text))).toHaveLength('defaults' in given ? 2 : 1);
-    },
-  );
+  it('runs work that cannot join a transaction of useCLS on its own', async () => {
+    const { database, template, warnings } = await world.start({ rocketmq: { producer: { group: world.topic } } });
+    const write = (id: string) => (transaction: unknown) => writes().create({ id }, { transaction });
+    const transactional = () => database.sendInTransaction({ destination: world.topic, payload: 'half' }, write('half'));
+    const options = { selector: <Queue>(queues: readonly Queue[]) => queues[0] as Queue };
+    const request = async () => {
+      await transactional();
+      await template.send(world.topic, 'one', options);
+      await template.sendBatch(world.topic, ['batch'], options);
+      await database.transaction(write('strict'), { isolationLevel: 'SERIALIZABLE' });
+      await expect(database.transaction(transactional)).rejects.toThrow('cannot join');
+      throw refusal;
+    };
+    expect(await withCls(request)).toBe(refusal);
+    await eventually(async () => (await world.published()).length >= 3);
+    expect([await world.count('writes'), (await world.published<string>()).sort()]).toEqual([2, ['batch', 'half', 'one']]);
+    expect(warnings.filter((text) => /cannot join its|commits on its own/.test(text))).toHaveLength(2);
+  });
 
   it.each([
     { end: 'commit', sent: ['hook', 'late', 'late'] },
     { end: 'rollback', sent: ['hook'] },
   ])('lets a late send follow the $end of a transaction of useCLS', async ({ end, sent }) => {
-    const { database, template } = await world.start(RECOMMENDED);
+    const { database, template } = await world.start(READ_COMMITTED);
     const sends: (() => Promise<unknown>)[] = [];
     const sendLater = () => Promise.resolve(sends.push(AsyncLocalStorage.bind(() => template.send(world.topic, 'late'))));
     await withCls(async () => {
@@ -192,7 +189,7 @@ export function sequelizeDetails(world: World, url: () => string): void {
   });
 
   it.each(['directly', 'in a savepoint'])('reports the true end of a transaction of useCLS once, after a fatal error %s', async (place) => {
-    const { database } = await world.start(RECOMMENDED);
+    const { database } = await world.start(READ_COMMITTED);
     const ends: boolean[] = [];
     // InnoDB rolls the whole transaction back before it reports a deadlock.
     const statements = world.dialect === 'mysql' ? ['ROLLBACK', `SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO = 1213`] : ['SELECT 1 / 0'];
@@ -210,7 +207,7 @@ export function sequelizeDetails(world: World, url: () => string): void {
 
   describe.each(['send', 'emit'])('when a transaction of useCLS cannot store the message of %s', (method) => {
     async function placeOrder(catchesError: boolean) {
-      const { app, template } = await world.start({ ...RECOMMENDED, relay: false });
+      const { app, template } = await world.start({ ...READ_COMMITTED, relay: false });
       const events = new RocketMQClient({ connection: app.get(RocketMQConnection) });
       await world.execute('ALTER TABLE rocketmq_outbox ADD CONSTRAINT no_room CHECK (length(body) < 2)');
       const result = await withCls(async () => {
@@ -237,7 +234,7 @@ export function sequelizeDetails(world: World, url: () => string): void {
     const pools: unknown[] = [];
     const hooks = { afterPoolAcquire: ({ queryType }: { queryType: string }) => pools.push(queryType) };
     const library = await sequelize(world.dialect, url(), { replication: { write: {}, read: [{}] }, hooks });
-    const { app, database } = await world.start(RECOMMENDED, library);
+    const { app, database } = await world.start(READ_COMMITTED, library);
     const model = library.client.model('writes');
     const work = () => model.create({ id: 'a' }).then(async () => [await model.count(), await database.outside(() => model.count())]);
     expect(await database.transaction(work).finally(() => app.close().then(() => library.close()))).toEqual([1, 0]);

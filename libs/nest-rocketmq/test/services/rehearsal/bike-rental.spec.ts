@@ -36,7 +36,7 @@ const rehearseWith = (mistake: Mistake | undefined, choice: { only: string } | {
       for (const entity of [Voucher, Wallet, Bike, Mail]) await source.manager.deleteAll(entity);
       await source.manager.insert(Wallet, { rider: 'ann' });
       await source.manager.insert(Bike, { id: 'b1' });
-      const database = RocketMQDatabaseModule.forRoot({ adapter: typeOrmAdapter(source), joinTransactions: true, createTables: true });
+      const database = RocketMQDatabaseModule.forRoot({ adapter: typeOrmAdapter(source), createTables: true });
       const app = await Test.createTestingModule({
         imports: [RocketMQTestingModule.forRoot({ testing }), database],
         providers: [...bikeRental(mistake), { provide: DataSource, useValue: source }],

@@ -105,7 +105,7 @@ export class MongoOrders {
     }
     const app = await Test.createTestingModule({
       imports: [
-        RocketMQTestingModule.forRoot({ testing, options: { defaults: '0.6' } }),
+        RocketMQTestingModule.forRoot({ testing }),
         RocketMQDatabaseModule.forRoot({ adapter: mongooseAdapter(this.connection), createTables: true }),
       ],
       providers: [Packing, { provide: 'connection', useValue: this.connection }],

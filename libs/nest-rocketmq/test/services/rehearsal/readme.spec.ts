@@ -20,7 +20,7 @@ describe('the examples in the README', () => {
       .replace('console.log', 'void ')
       .replace('void bootstrap();', 'export { AppModule };');
     write('checkout', exampleWith('// src/checkout.ts').replace(text, ''));
-    write('main', main.replace(text, ''));
+    write('main', main);
     const prelude = `import { AppModule } from './main.js'; import { Checkout } from './checkout.js';
       const order = { id: 'o1', total: 100 }; const it = (_: string, test: () => unknown) => test;`;
     const code = exampleWith('await rehearse(')
@@ -34,10 +34,9 @@ describe('the examples in the README', () => {
     await expect(rehearseWithout('')).resolves.toBeUndefined();
   });
 
-  it.each([
-    ['@Idempotent()', /Checkout\.bill: the message orders \{"id":"o1","total":100\} was redelivered.*Add @Idempotent/s],
-    ["defaults: '0.6',", /Set defaults: '0\.6' in RocketMQModule/],
-  ])('fail the rehearsal without %s and name the remedy', async (text, error) => {
-    await expect(rehearseWithout(text)).rejects.toThrow(error);
+  it('fail the rehearsal without @Idempotent() and name the remedy', async () => {
+    await expect(rehearseWithout('@Idempotent()')).rejects.toThrow(
+      /Checkout\.bill: the message orders \{"id":"o1","total":100\} was redelivered.*Add @Idempotent/s,
+    );
   });
 });

@@ -91,7 +91,7 @@ class Cart {
           'INSERT INTO items VALUES (1, 1), (2, 1)',
         );
         const imports = [
-          RocketMQTestingModule.forRoot({ testing, options: { defaults: '0.6' } }),
+          RocketMQTestingModule.forRoot({ testing }),
           RocketMQDatabaseModule.forRoot({ adapter, createTables: true, isolationLevel: 'READ COMMITTED' }),
         ];
         const app = await Test.createTestingModule({ imports, providers: [Packing] }).compile();

@@ -207,7 +207,7 @@ function rehearseCode(library: Library, code: Code, options: Pick<RehearsalOptio
     app: async (testing) => {
       await execute(library, 'DELETE FROM entries', 'DELETE FROM wallets', 'INSERT INTO wallets VALUES (100)');
       const database = RocketMQDatabaseModule.forRoot({ adapter: library.adapter, createTables: true });
-      const imports = [RocketMQTestingModule.forRoot({ testing, options: { defaults: '0.6' } }), database];
+      const imports = [RocketMQTestingModule.forRoot({ testing }), database];
       const app = await Test.createTestingModule({ imports, providers: [Wallets] }).compile();
       const { run, transactions } = library.ordinary;
       const send: Tools['send'] = (topic, amount) => app.get(RocketMQTemplate).send(topic, amount);

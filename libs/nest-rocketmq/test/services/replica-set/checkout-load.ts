@@ -38,7 +38,7 @@ export class CheckoutLoad implements Load {
     const connection = { namesrvAddr, client: { namespace: `shop${sendMsgTimeoutMs}` }, producer: { group: 'shop', sendMsgTimeoutMs } };
     @Module({
       imports: [
-        RocketMQModule.forRoot({ defaults: '0.6', ensureTopics: 'create', ...connection }),
+        RocketMQModule.forRoot({ ensureTopics: 'create', ...connection }),
         TypeOrmModule.forRoot({ type: 'postgres', url: this.server.url, entities: [classes.Order, classes.Charge], synchronize: true }),
         classes.CheckoutModule,
       ],

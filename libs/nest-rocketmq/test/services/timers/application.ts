@@ -24,7 +24,7 @@ export function startApplication({ dialect, url, namesrvAddr }: Servers, note: (
     imports: [
       TypeOrmModule.forRoot({ type: dialect, url, entities: [Timer], namingStrategy: new SnakeCase() }),
       TypeOrmModule.forFeature([Timer]),
-      RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr }),
+      RocketMQModule.forRoot({ namesrvAddr }),
       RocketMQDatabaseModule.forRootAsync({
         inject: [DataSource],
         useFactory: (source: DataSource) => ({ adapter: typeOrmAdapter(source), createTables: true, isolationLevel: 'READ COMMITTED' }),

@@ -1,4 +1,4 @@
-// What the comparison with Nest's TCP transport cannot show: retries, other senders.
+// What the comparison with Nest's TCP transport cannot show: retries, other senders, and handlers that cannot receive.
 import 'reflect-metadata';
 import { Catch, Controller, Injectable, NotFoundException, UseFilters, UseInterceptors, type CallHandler } from '@nestjs/common';
 import { Ctx, Payload, RpcException, Transport } from '@nestjs/microservices';
@@ -22,7 +22,7 @@ import { failure, onEvent, onRequest, PatternApps, seen, SOON } from './pattern-
 
 const apps = new PatternApps();
 
-describe('a request of the template', () => {
+describe('a handler', () => {
   it.each([Controller, Injectable])('responds with the error that a filter or an interceptor has mapped: %p', async (kind) => {
     const topic = `mapped-${kind.name}`;
     const on = (tag: string) => RocketMQListener({ topic, group: topic, selector: { tag } });
@@ -195,6 +195,18 @@ describe('handlers that share a topic', () => {
 });
 
 describe('a handler that cannot receive', () => {
+  it('fails the start if its pattern is invalid, and is only reported if it may be meant for another transport', async () => {
+    @Controller()
+    class Deaf {
+      @onRequest(/user.*/)
+      find() {}
+    }
+    const refusal = /^Deaf.find, .* will not consume messages, because the pattern \/user\.\*\/ is or contains/;
+    await apps.started({ controllers: [Deaf] }, { defaultGroup: undefined });
+    expect(apps.warnings).toEqual([expect.stringMatching(refusal)]);
+    await expect(apps.started({ controllers: [Deaf] })).rejects.toThrow(refusal);
+  });
+
   it('is reported when it has a wildcard or names another transport', async () => {
     @Controller()
     class Moved {
@@ -225,7 +237,7 @@ describe('a handler that cannot receive', () => {
     expect(apps.warnings).toEqual([expect.stringContaining(remedy)]);
   });
 
-  it('fails the start under the option defaults only if it is meant for RocketMQ', async () => {
+  it('fails the start only if it is meant for RocketMQ', async () => {
     @Controller()
     class OnNats {
       @onEvent('user.created', Transport.NATS)
@@ -238,7 +250,7 @@ describe('a handler that cannot receive', () => {
       @onEvent('user.created', ROCKETMQ_TRANSPORT)
       created() {}
     }
-    const options = { defaults: '0.6', defaultGroup: undefined } as const;
+    const options = { defaultGroup: undefined };
     await (await apps.created({ controllers: [OnNats] }, options)).init();
     expect(apps.warnings).toEqual([]);
     await apps.started({ controllers: [OnNats] }, options);
