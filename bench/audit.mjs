@@ -88,7 +88,7 @@ function browse(app, topic) {
 
 /** Each step has its own application, so that nothing else runs beside it. */
 async function inApplication(step) {
-  const connection = { defaults: '0.6', namesrvAddr: `127.0.0.1:${namesrvPort}`, producer: { sendMsgTimeoutMs: 60_000 } };
+  const connection = { namesrvAddr: `127.0.0.1:${namesrvPort}`, producer: { sendMsgTimeoutMs: 60_000 } };
   const app = await application(connection, { adapter: nest.pgAdapter(pool), createTables: true, relay: false });
   return step(app).finally(() => app.close());
 }
