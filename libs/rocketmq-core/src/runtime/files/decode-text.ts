@@ -1,8 +1,8 @@
-// Its successor @exodus/bytes is only an ES module, which the CommonJS form of this package could not load under Jest on Node 20.
-import { decode, labelToName } from 'whatwg-encoding';
+import { isUtf8 } from 'node:buffer';
+import { encodingStandard } from './encoding-binding.cjs';
 
-/** The whole first line must be the declaration, so that an ordinary comment is not taken for one. Emacs puts `-*-` around it. */
-const DECLARATION = /^#[ \t]*(?:-\*-[ \t]*)?coding[:=][ \t]*([\w-]+)[ \t]*(?:-\*-[ \t]*)?(?:[\r\n]|$)/i;
+/** The first line must begin with the declaration, and no further word may follow, so that an ordinary comment is not taken for one. */
+const DECLARATION = /^#[ \t]*(?:-\*-[ \t]*)?(?:en)?coding[:=][ \t]*([\w-]+)(?![\w-]|[ \t]+[a-z])/i;
 const DECLARATION_SIZE_MAX = 200;
 
 /**
@@ -10,9 +10,11 @@ const DECLARATION_SIZE_MAX = 200;
  * @throws Error when the declared encoding is unknown
  */
 export function decodeText(bytes: Uint8Array): string {
-  const label = DECLARATION.exec(String.fromCharCode(...bytes.subarray(0, DECLARATION_SIZE_MAX)))?.[1] ?? 'utf-8';
-  const encoding = labelToName(label);
-  if (encoding === null)
+  const label = DECLARATION.exec(String.fromCharCode(...bytes.subarray(0, DECLARATION_SIZE_MAX)))?.[1];
+  // The library is an ES module, which Jest on Node 20 cannot load with `require`. Files in UTF-8, such as certificates, must work there too.
+  if (label === undefined && isUtf8(bytes)) return new TextDecoder().decode(bytes);
+  const standard = encodingStandard();
+  if (label !== undefined && standard.normalizeEncoding(label) === null)
     throw new Error(`line 1 declares the unknown encoding "${label}": write a name such as gbk or utf-8, or remove that line`);
-  return decode(bytes, encoding);
+  return standard.legacyHookDecode(bytes, label);
 }

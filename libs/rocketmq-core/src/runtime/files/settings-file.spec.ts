@@ -30,10 +30,13 @@ describe('readSettingsFile', () => {
     expect(read(content)).toEqual(clean);
   });
 
-  it.each(['# coding: gbk\n', '#coding=GB2312 \r\n', '# -*- coding: gbk -*-\n'])('takes the encoding that %j declares', (line) => {
-    const file = Buffer.concat([Buffer.from(`${line}brokerName=`), gbkName, Buffer.from('\n')]);
-    expect(read(file)).toEqual(new Map([['brokerName', '订单']]));
-  });
+  it.each(['# coding: gbk\n', '#coding=GB2312 \r\n', '# -*- coding: gbk -*-\n', '# encoding: gbk\n', '# coding: gbk (Windows)\n'])(
+    'takes the encoding that %j declares',
+    (line) => {
+      const file = Buffer.concat([Buffer.from(`${line}brokerName=`), gbkName, Buffer.from('\n')]);
+      expect(read(file)).toEqual(new Map([['brokerName', '订单']]));
+    },
+  );
 
   it.each(['utf8', 'utf16le'] as const)('lets the byte order mark of %s override a declaration', (encoding) => {
     expect(read(Buffer.from('\uFEFF# coding: gbk\nbrokerName=订单', encoding))).toEqual(new Map([['brokerName', '订单']]));
