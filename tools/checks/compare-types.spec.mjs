@@ -50,6 +50,7 @@ const additions = [
   ],
   ['a listener gets more', 'function X(f: (m: { a: 1 }) => void): void', 'function X(f: (m: { a: 1; b: 2 }) => void): void'],
   ['a class that programs hand back gets a member', 'class X { m(a: X): void }', 'class X { m(a: X): void; n(): void }'],
+  ['the capture has left out the type of a member', 'class X { a: never }', 'class X { a: { b: 1 } }'],
   ['a private member changes', 'class X { a: 1 }', 'class X { a: 1; private b: 2; #c: 3 }'],
   ['a type parameter with a default comes', 'interface X<T> { a: T }', 'interface X<T, U = 1> { a: T; b?: U }'],
 ];

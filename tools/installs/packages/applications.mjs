@@ -1,7 +1,7 @@
 // Existing applications: CommonJS services with a pinned Nest and their own TypeScript and ts-jest, which are installed before our packages arrive.
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { manifest } from '../../../scripts/build/tree.mjs';
 import { firstStep, install, pnpmSettings, ways } from './installs.mjs';
 import { emptyProject, run, withoutSlowStart } from './projects.mjs';
@@ -63,6 +63,15 @@ async function buildAndRun({ nest, isMonorepo, hasMismatch }, shell) {
   await shell(`node ${flag} node_modules/jest/bin/jest.js --runInBand`);
 }
 
+/** Compiles our declarations with the application's TypeScript. Errors in other packages, such as Nest, are not ours to judge. */
+async function checkDeclarations(path, shell) {
+  const { exports } = manifest(join(path, 'node_modules/nest-rocketmq'));
+  const entries = Object.keys(exports).filter((entry) => !/internal|\.json$/.test(entry));
+  writeFileSync(join(path, 'entries.ts'), entries.map((entry) => `import '${posix.join('nest-rocketmq', entry)}';\n`).join(''));
+  const output = await shell('node_modules/.bin/tsc --noEmit --strict --module node16 --target es2021 entries.ts || true');
+  assert.deepEqual(output.match(/^(entries\.ts|\S*node_modules\/(nest-rocketmq|rocketmq-\w+)\/dist\/)\S*: error .*/gm) ?? [], []);
+}
+
 /**
  * Installs as the manual says, then sends, receives, uses the console, and runs a test with the testing module.
  * @param application a row of combinations.mjs @returns its folder, and a line for the log
@@ -84,6 +93,7 @@ export async function runApplication(folder, application, { env, release }) {
   await install(path, ways[way], env);
   writeSources(path, application);
   await buildAndRun(application, shell);
+  await checkDeclarations(path, shell);
   assert.deepEqual(versions(), before, 'the install has changed packages of the application');
   return {
     path,

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { getRequestListener } from '@hono/node-server';
 import { Access } from './access/access.js';
 import { consoleApp } from './http/console-app.js';
-import type { Mount } from './http/context.js';
+import type { Mount } from './http/mount.js';
 import { type HandlerOptions, resolveOptions } from './options.js';
 import { sampleLoop } from './sample-loop.js';
 

@@ -55,8 +55,8 @@ export interface ListenerEndpoint {
         readonly share: { readonly isolation: { needsSerializable: boolean | undefined } | undefined } | undefined;
       }
     | undefined;
-  /** Whether it is idempotent by a `key` function without a `scope`. */
-  readonly hasUnscopedKeys?: boolean;
+  /** The group under which its keys are stored, if it is idempotent by a `key` function without a `scope`. */
+  readonly groupOfUnscopedKeys?: string | undefined;
   /** The scope of its idempotency keys. It is undefined for a listener that is not idempotent. */
   readonly keyScope?: string | undefined;
   /** Whether its decorator or its typed topic says that it responds to requests. */

@@ -60,6 +60,6 @@ export const optionalSettings = Object.keys(readers) as readonly OptionalSetting
  * @throws InvalidInput
  */
 export function listenerValue<Name extends OptionalSetting>(field: Name, value: unknown): ValueOf<Name> | undefined {
-  if (value === undefined || value === null || value === '') return undefined;
+  if (value === undefined || value === null || (typeof value === 'string' && value.trim() === '')) return undefined;
   return readers[field](field, value as ValueOf<Name>);
 }

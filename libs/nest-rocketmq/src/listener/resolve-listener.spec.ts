@@ -23,6 +23,10 @@ describe('resolveListener', () => {
     expect(resolve({ topic: 2024, group: 7 } as object)).toMatchObject({ topics: ['2024'], group: '7' });
   });
 
+  it.each(['', ' '])('leaves an option unset whose text is %j', (text) => {
+    expect(resolve({ topic: 'orders', group: 'g', handlerTimeoutMs: text } as object).handlerTimeoutMs).toBeUndefined();
+  });
+
   it('asks the application where a setting is a function', () => {
     const settings = resolve({
       topic: ({ get }) => [get<string>('TOPIC'), 'b', 'b'],

@@ -47,7 +47,7 @@ export interface SupervisedStore {
   /** The client of the store, and the table names that the application has given to it. */
   database?(): StoreDatabase;
   problem?(): string | undefined;
-  backlog?(scope?: OutboxScope): Promise<OutboxState>;
+  backlog?(): Promise<OutboxState>;
 }
 
 /** The member under which the stores of this package keep their SupervisedStore. From the registry, because several copies may be loaded. */

@@ -1,4 +1,5 @@
 import { OperationFailed } from './errors.js';
+import type { NoInfer } from './no-infer.js';
 
 /** Traits of a setting. `changeable`: a running process accepts a new value. */
 export interface SettingTraits {

@@ -15,6 +15,7 @@ export {
   type SettingTable,
   type SettingsOf,
 } from './config-schema.js';
+export type { NoInfer } from './no-infer.js';
 export { crc32 } from './crc32.js';
 export {
   Corruption,

@@ -6,6 +6,7 @@ import { quoted } from './json-quote.js';
 import { writeNumber, writePlainText } from './plain-bytes.js';
 import { ResponseCode } from './response-codes.js';
 import { ScannedExt } from './scanned-ext.js';
+import type { NoInfer } from '../base/index.js';
 
 /** Reads and writes one kind of value in extFields. `parse` throws RequestRejected, which becomes the response. */
 export interface Kind<T> {

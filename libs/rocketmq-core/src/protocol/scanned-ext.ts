@@ -5,6 +5,9 @@ import { readUtf8, writeAscii, type ReadBytes } from './plain-bytes.js';
 
 const EMPTY = Buffer.alloc(0);
 
+/** The inferred type would put `MapIterator` into the declarations, which TypeScript knows only from 5.6 on. */
+type IteratorOf<Method extends 'keys' | 'values' | 'entries'> = ReturnType<ReadonlyMap<string, string>[Method]>;
+
 interface ScannedExtParts {
   /** The received bytes. They must not change until `detach`. */
   readonly bytes: Buffer;
@@ -149,16 +152,16 @@ export class ScannedExt implements ReadonlyMap<string, string> {
   has(name: string): boolean {
     return this.all().has(name);
   }
-  keys() {
+  keys(): IteratorOf<'keys'> {
     return this.all().keys();
   }
-  values() {
+  values(): IteratorOf<'values'> {
     return this.all().values();
   }
-  entries() {
+  entries(): IteratorOf<'entries'> {
     return this.all().entries();
   }
-  [Symbol.iterator]() {
+  [Symbol.iterator](): IteratorOf<'entries'> {
     return this.all()[Symbol.iterator]();
   }
   forEach(each: (value: string, name: string, map: ReadonlyMap<string, string>) => void): void {

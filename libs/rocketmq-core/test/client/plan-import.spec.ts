@@ -31,9 +31,9 @@ describe('the import of a cluster plan', () => {
 
   it('differs from that of an export, which restores the earlier permissions', async () => {
     await admin.acls.put('shop', [sub]);
-    const exported = await admin.metadata.export({ only: ['users'] });
+    const file = admin.metadata.stringify(await admin.metadata.export({ only: ['users'] }));
     await admin.acls.put('shop', [{ ...sub, actions: ['All'] }]);
-    await admin.metadata.import(exported, { overwrite: true });
+    await admin.metadata.import(admin.metadata.parse(file), { overwrite: true });
     expect(await entries()).toEqual([sub]);
   });
 });

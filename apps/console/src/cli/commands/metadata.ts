@@ -1,7 +1,7 @@
 import { open, readFile, rm, stat } from 'node:fs/promises';
 import type { ImportedItem } from 'rocketmq-core/client';
 import { metadataKinds } from 'rocketmq-core/internal/client';
-import { MetadataExport } from 'rocketmq-core/internal/protocol';
+import type { MetadataExport } from 'rocketmq-core/internal/protocol';
 import { decodeText } from 'rocketmq-core/internal/runtime';
 import { defineCommand, flag, optional, required, type ValuesOf } from '../definition/command.js';
 import { UsageError } from '../definition/errors.js';
@@ -34,8 +34,8 @@ async function scopeOf({ only, clusterName, brokerName }: ValuesOf<typeof scopeO
 }
 
 /** The file has passwords. An existing one might be readable by others, so it is never reused. */
-async function writeExport(path: string, metadata: MetadataExport): Promise<void> {
-  const bytes = MetadataExport.encode(metadata, { pretty: true });
+async function writeExport(path: string, text: string): Promise<void> {
+  const bytes = Buffer.from(text);
   if (bytes.length > FILE_SIZE_MAX) throw new UsageError(TOO_LARGE);
   const handle = await open(path, 'wx', 0o600).catch((error: unknown) => {
     throw new UsageError(`failed to create the export file (--to must be the path of a new file): ${messageOf(error)}`);
@@ -89,7 +89,7 @@ const exportCommand = defineCommand({
     const onWarning = (text: string) => session.output.note(text);
     const onScope = (scope: BrokerScope) => reportAbsent(session, scope, `export it to another file with ${onlyAbsent(scope)}`);
     const metadata = await session.admin.metadata.export({ ...(await scopeOf(values, session)), onWarning, onScope });
-    await writeExport(values.to, metadata);
+    await writeExport(values.to, session.admin.metadata.stringify(metadata));
     return metadata.brokers.map((broker) => ({
       brokerName: broker.brokerName,
       ...Object.fromEntries(metadataKinds.map((kind) => [kind, broker[kind].length])),

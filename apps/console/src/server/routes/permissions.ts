@@ -21,7 +21,6 @@ function requirements({ topic, group }: ParsedInput<'GET permissions'>): (Permis
     ...(group === undefined
       ? []
       : ([
-          // This group is not locked, but writing its states needs the same permission.
           { ...lock, type: 'Group', name: `${group}_redrive` },
           { ...lock, type: 'Topic', name: dlqTopic(group) },
         ] as const)),

@@ -3,6 +3,7 @@ import type { Guard, GuardedTransaction } from '../base/interception.js';
 import { hasMethods, override } from './pools.js';
 import { outsideUnjoined } from '../../connection/send-scope.js';
 import { isolationLevelIn } from '../../unit-of-work/isolation-level.js';
+import type { NoInfer } from 'rocketmq-core/internal/base';
 
 type WithTransaction = <T>(...args: unknown[]) => Promise<T>;
 

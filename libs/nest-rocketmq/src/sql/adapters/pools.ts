@@ -3,6 +3,7 @@ import type { EventEmitter } from 'node:events';
 import { lostConnectionError } from '../../supervision/driver-errors.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import { assertCommitted, type DatabaseAdapter, type DatabaseDialect } from '../base/database-adapter.js';
+import type { NoInfer } from 'rocketmq-core/internal/base';
 
 /** Where the pools of `pg` and `mysql2` keep their size. */
 export interface DriverPool {

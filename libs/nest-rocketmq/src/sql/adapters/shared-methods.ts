@@ -1,6 +1,7 @@
 // The watch for a COMMIT needs methods that an adapter has already replaced. It takes over the calls of that replacement, instead of wrapping it again.
 import { isSameObject } from '../../common/proxies.js';
 import { override, type Method, type Methods } from './pools.js';
+import type { NoInfer } from 'rocketmq-core/internal/base';
 
 const SHARED = Symbol.for('nest-rocketmq.shared-methods');
 

@@ -10,6 +10,7 @@ import { watchPoolStatements } from './statement-watch.js';
 import { watchedPool } from './watched-pools.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
+import type { NoInfer } from 'rocketmq-core/internal/base';
 
 /** The part of a TypeORM `DataSource` that is used here. */
 export interface TypeOrmDataSource<Manager extends TypeOrmManager> {

@@ -94,7 +94,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
       .finally(() => (hasEnded = true));
   }
 
-  backlog(scope?: OutboxScope): Promise<OutboxState> {
+  backlog(scope: OutboxScope): Promise<OutboxState> {
     return this[WITH_ROWS]((rows) => rows.backlog(scope));
   }
 

@@ -4,6 +4,7 @@ import { followReferences } from '../json/json-references.js';
 import { JsonObject, type JsonValue } from '../json/json-value.js';
 import { type JsonStyle, JsonWriter } from '../json/json-writer.js';
 import { type BodyKind, respelling, runAll } from './body-kinds.js';
+import type { NoInfer } from '../../base/index.js';
 
 /** One field of a body. `fallback` is the initial value in Java's class. */
 export interface BodyField<T> {

@@ -1,5 +1,5 @@
 import { OperationFailed } from '../../../base/index.js';
-import { type BrokerMetadata, type MetadataExport, parseOrderConf } from '../../../protocol/index.js';
+import { type BrokerMetadata, MetadataExport, parseOrderConf } from '../../../protocol/index.js';
 import { InvalidInput } from '../../errors.js';
 import { ORDER_NAMESPACE } from '../../reserved-names.js';
 import { parseSwitches } from '../../config/ranges.js';
@@ -50,6 +50,11 @@ export class MetadataAdmin {
    */
   parse(text: string): MetadataExport {
     return parseMetadata(text);
+  }
+
+  /** Returns the text of an export file. `JSON.stringify` cannot write an export, because it contains maps. */
+  stringify(metadata: MetadataExport): string {
+    return MetadataExport.encode(metadata, { pretty: true }).toString();
   }
 
   /**

@@ -127,7 +127,7 @@ class Caller implements RequestCaller {
   }
 
   /**
-   * An abstention is recorded as a claim, so that it needs no check of its own kind. A release under another id changes nothing, and is rejected
+   * An abstention is recorded as a claim, so that it needs no separate message type. A release under another id changes nothing, and is rejected
    * if that claim exists. Each group writes before it reads, so at least one of the groups that finish together finds all the abstentions.
    */
   async abstain(): Promise<boolean> {
