@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { consumerDefaults, moduleDefaults, producerDefaults } from './client-defaults.mjs';
+import { documentedDefaults } from './documented-defaults.mjs';
 import { load, loadEntry, runProgram } from './programs.mjs';
 
 /** Command lines that end by themselves, for their exit codes. */
@@ -66,5 +67,6 @@ export async function settingsOf(clone) {
   const nest = { ...(await loadEntry(clone, 'nest-rocketmq')), ...(await loadEntry(clone, 'nest-rocketmq/testing')) };
   const { NestFactory } = await load(clone, 'node_modules/@nestjs/core/index.js');
   files.set('module.json', JSON.stringify(await moduleDefaults({ ...nest, NestFactory })));
+  files.set('documented.json', JSON.stringify(documentedDefaults(clone)));
   return files;
 }

@@ -1,0 +1,1 @@
+export function documentedDefaults(clone: string): Record<string, string>;
