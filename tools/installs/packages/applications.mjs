@@ -69,16 +69,23 @@ async function checkDeclarations(path, shell) {
   const entries = Object.keys(exports).filter((entry) => !/internal|\.json$/.test(entry));
   writeFileSync(join(path, 'entries.ts'), entries.map((entry) => `import '${posix.join('nest-rocketmq', entry)}';\n`).join(''));
   const output = await shell('node_modules/.bin/tsc --noEmit --strict --module node16 --target es2021 entries.ts || true');
-  assert.deepEqual(output.match(/^(entries\.ts|\S*node_modules\/(nest-rocketmq|rocketmq-\w+)\/dist\/)\S*: error .*/gm) ?? [], []);
+  const errors = output.match(/^(entries\.ts|\S*node_modules\/(nest-rocketmq|rocketmq-\w+)\/dist\/)\S*: error .*/gm) ?? [];
+  // Among the separate packages, the gateway is optional.
+  assert.deepEqual(
+    errors.filter((line) => !line.includes("Cannot find module 'rocketmq-grpc'")),
+    [],
+  );
 }
 
 /**
  * Installs as the manual says, then sends, receives, uses the console, and runs a test with the testing module.
  * @param application a row of combinations.mjs @returns its folder, and a line for the log
  */
-export async function runApplication(folder, application, { env, release }) {
+export async function runApplication(folder, application, { env: common, release }) {
   const { nest, node = process.versions.node, manager = 'npm', way, platform, isMonorepo } = application;
   mkdirSync(folder);
+  // Yarn 1 caches a local tarball by its name, so a shared cache would install the package file of an earlier run.
+  const env = manager === 'yarn@1' ? { ...common, YARN_CACHE_FOLDER: join(folder, 'cache') } : common;
   const dependencies = dependenciesOf(application);
   const path = emptyProject(join(folder, 'application'), { dependencies, type: 'commonjs' });
   const shell = (command) => run('sh', ['-c', command], { cwd: path, env });

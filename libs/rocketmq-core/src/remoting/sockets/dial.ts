@@ -75,8 +75,8 @@ export function dial({ host, port }: Endpoint, options: DialOptions, names: Host
 }
 
 /** Whether an attempt found no server. The error of a failed TLS handshake, which proves that there is one, has no system error code. */
-export const isUnreachable = ({ reason, cause }: OperationFailed): boolean =>
-  reason === 'timeout' || (cause as NodeJS.ErrnoException | undefined)?.code !== undefined;
+export const isUnreachable = (error: OperationFailed): boolean =>
+  error.reason === 'timeout' || (error.cause as NodeJS.ErrnoException | undefined)?.code !== undefined;
 
 /** Whether a connection failed because the host is reachable, and no process listens at the port. */
 export const isConnectionRefused = (error: unknown): boolean =>
