@@ -11,7 +11,7 @@ import { weakKey } from './weak-points.listener.js';
 /** An existing data folder may have this topic, with new orders as transactional messages, and with their reminders. Nothing sends to it. */
 export const FORMER_TOPIC = 'orders';
 
-const placed = { topic: FORMER_TOPIC, selector: { tag: 'placed' }, codec: topics.placed.codec, consumeFrom: 'first' } as const;
+const placed = { topic: FORMER_TOPIC, selector: { tag: 'placed' }, codec: topics.placed.codec } as const;
 
 /** Handles the messages that are left in that topic. The groups and keys are the same, so nothing is handled twice. */
 @Injectable()

@@ -82,6 +82,7 @@ async function warningsWith(silencedWarnings: Names): Promise<string[]> {
     await app.get(RocketMQDatabase).transaction(sendInOrder);
     await sendInOrder();
     await template.sendAndReceive('settings', 'colour', { timeoutMs: 60_000 });
+    await app.get(RocketMQTesting).advance(60_000);
     await app.get(RocketMQTesting).drain({ timeoutMs: 60_000 });
   } finally {
     await app.close();

@@ -27,7 +27,6 @@ export class ConsumerGroup {
     const consumer = (await connection.start()).pushConsumer({
       group: this.topic,
       subscriptions: new Map([[this.topic, '*']]),
-      consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
       loadBalancing: this.loadBalancing,
       concurrency: CALLS_AT_ONCE,
       onMessage: async ({ body }) => {

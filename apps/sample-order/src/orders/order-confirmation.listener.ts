@@ -11,12 +11,9 @@ export const CONFIRMATION_GROUP = 'order-confirmation';
 export class OrderConfirmationListener {
   constructor(private readonly orders: OrdersService) {}
 
-  /**
-   * The key of the message, the change of the order and its outgoing messages commit in one database transaction.
-   * With `consumeFrom: 'first'` a new group also gets the orders that were placed before its first start.
-   */
+  /** The key of the message, the change of the order and its outgoing messages commit in one database transaction. */
   @Idempotent({ key: ({ orderId }: OrderPlaced) => orderId })
-  @RocketMQListener(topics.placed, { group: CONFIRMATION_GROUP, consumeFrom: 'first' })
+  @RocketMQListener(topics.placed, { group: CONFIRMATION_GROUP })
   async confirm(@Payload() { orderId }: OrderPlaced): Promise<void> {
     await this.orders.confirm(orderId);
   }

@@ -9,7 +9,7 @@ import { OrdersRepository } from './orders.repository.js';
 export class OrderHistoryListener {
   constructor(private readonly orders: OrdersRepository) {}
 
-  @OrderlyListener(topics.changed, { group: 'order-history', consumeFrom: 'first' })
+  @OrderlyListener(topics.changed, { group: 'order-history' })
   async record(@Payload() { orderId, event }: OrderChanged): Promise<void> {
     // A message can be delivered twice. This listener needs no `@Idempotent()`, because the table has a unique key.
     await this.orders.addToHistory(orderId, event);

@@ -26,7 +26,7 @@ export class OrderShippingListener {
    * skipped after a finished one.
    */
   @Idempotent({ transaction: false, key: ({ orderId }: OrderReference) => orderId })
-  @RocketMQListener(topics.shipment, { group: SHIPPING_GROUP, consumeFrom: 'first' })
+  @RocketMQListener(topics.shipment, { group: SHIPPING_GROUP })
   async ship(@Payload() { orderId }: OrderReference) {
     // The message may be a dead letter that is resent long after the order was refunded.
     const order = await this.orders.findById(orderId);

@@ -13,7 +13,7 @@ export class PointsListener {
 
   /** The key is the order id, because a message that the application sends twice has two message ids. */
   @Idempotent({ key: ({ orderId }: OrderPlaced) => orderId })
-  @RocketMQListener(topics.placed, { group: 'order-points', consumeFrom: 'first' })
+  @RocketMQListener(topics.placed, { group: 'order-points' })
   async award(@Payload() { customer, quantity }: OrderPlaced): Promise<void> {
     await this.points.add(customer, quantity * POINTS_PER_ITEM);
   }

@@ -27,7 +27,7 @@ export class RefundsService {
   }
 
   /** The order learns of its refund through the message, so it does even if the process dies directly after the refund. */
-  @RocketMQListener(topics.refunded, { group: 'order-refunds', consumeFrom: 'first' })
+  @RocketMQListener(topics.refunded, { group: 'order-refunds' })
   async record(@Payload() { orderId }: OrderReference): Promise<void> {
     await this.orders.markRefunded(orderId);
   }

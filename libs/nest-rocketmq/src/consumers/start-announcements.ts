@@ -1,4 +1,5 @@
 import { Logger } from '@nestjs/common';
+import type { Timer } from 'rocketmq-core/client';
 import { warnUnlessSilenced, WILDCARD, type WarningOptions } from '../common/heuristic-warnings.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
@@ -22,9 +23,13 @@ function warnAboutOddTags({ name, selector }: ListenerSettings, options: Warning
     );
 }
 
+/** The first send creates a topic, so a topic that is missing at the start is no sign of a mistake. */
+const FIRST_SEND_MS = 60_000;
+
 /** Logs the start of each listener of a group once: when another listener joins, the consumer starts again, which is no news. */
 export class StartAnnouncements {
   private readonly announced = new Set<ListenerEndpoint>();
+  private readonly topicChecks: Timer[] = [];
   private hasReportedLateTag = false;
 
   constructor(private readonly connection: RocketMQConnection) {}
@@ -37,14 +42,16 @@ export class StartAnnouncements {
       new Logger(settings.name).log(`listening to ${sourceText(settings)} as group ${settings.group}`);
       for (const handler of endpoint.handlers ?? [endpoint]) warnAboutOddTags(handler.settings, this.connection.options);
       if (settings.topics.some((topic) => consumed.includes(topic))) this.warnAboutLateTag(settings);
-      // The consumer follows the topic when it appears, so the start does not wait for the answer.
-      this.warnAboutMissingTopics(settings).catch(() => undefined);
+      this.topicChecks.push(
+        this.connection.clock.after(FIRST_SEND_MS, () => void this.warnAboutMissingTopics(settings).catch(() => undefined)),
+      );
       if (!sharesMessages && settings.broadcasting !== true) this.warnAboutLeftRetries(settings).catch(() => undefined);
     }
   }
 
   stopped(): void {
     this.announced.clear();
+    for (const check of this.topicChecks.splice(0)) check.cancel();
   }
 
   private warnAboutLateTag(settings: ListenerSettings): void {

@@ -19,7 +19,6 @@ export class MailProcessor {
     topic: 'mail',
     group: 'mail',
     concurrency: 5,
-    consumeFrom: 'first',
     loadBalancing: 'message',
     // attempts: 3, backoff: { type: 'exponential', delay: 2000 }
     maxReconsumeTimes: 2,

@@ -24,7 +24,6 @@ export function OnEvent(events: string | string[], group: string) {
     selector: { tag },
     group,
     codec,
-    consumeFrom: 'first',
   });
 }
 

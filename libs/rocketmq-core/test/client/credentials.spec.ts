@@ -70,7 +70,8 @@ describe('a client with credentials', () => {
       pulled.push(request.header.queueOffset);
       return hold(request);
     };
-    await client.pushConsumer({ group: 'C', subscriptions: new Map([['T', '*']]), onMessage: () => undefined }).start();
+    const options = { group: 'C', subscriptions: new Map([['T', '*']]), onMessage: () => undefined };
+    await client.pushConsumer({ ...options, consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET' }).start();
     await eventually(() => pulled.length > 0);
     expect(pulled).toEqual([9]);
   });

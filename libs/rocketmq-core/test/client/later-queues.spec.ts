@@ -22,7 +22,8 @@ afterAll(async () => {
   rmSync(localOffsetStoreDir, { recursive: true });
 });
 
-const subscriber = (topic: string) => ({ group: topic, subscriptions: new Map([[topic, '*']]) });
+const AT_END = { consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET' } as const;
+const subscriber = (topic: string) => ({ ...AT_END, group: topic, subscriptions: new Map([[topic, '*']]) });
 
 const push =
   (options: object): Start =>
@@ -35,7 +36,7 @@ const push =
 const litePull =
   (options: object): Start =>
   async (client, topic) => {
-    const consumer = client.litePullConsumer({ group: topic, ...options, localOffsetStoreDir });
+    const consumer = client.litePullConsumer({ ...AT_END, group: topic, ...options, localOffsetStoreDir });
     await consumer.subscribe(topic, '*');
     await consumer.start();
     return () => consumer.poll(100);

@@ -58,7 +58,7 @@ describe('a new group on an old topic', () => {
   it('receives what is sent after a running lite pull consumer has subscribed and stopped at once', async () => {
     const { options, received } = listener({});
     const { client, consume } = cluster.service();
-    const consumer = client.litePullConsumer({ group: 'billing' });
+    const consumer = client.litePullConsumer({ group: 'billing', consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET' });
     await cluster.scheduler.until(client.start().then(() => consumer.start()));
     await cluster.scheduler.until(consumer.subscribe('orders').then(() => consumer.shutdown()));
     await sendLater();
@@ -91,6 +91,62 @@ describe('a new group on an old topic', () => {
     await cluster.scheduler.until(storing);
     expect(start).toBeLessThan(end);
     expect(await committed()).toBe(start);
+  });
+});
+
+describe('a new group without consumeFromWhere', () => {
+  const EARLIER_IDS = [0, 1, 2, 3, 4, 5, 6, 7];
+  const unset = { consumeFromWhere: undefined } as unknown as Partial<PushConsumerOptions>;
+
+  beforeEach(async () => {
+    cluster = await SimulatedCluster.start(2, OLD_QUEUES);
+    await cluster.send(EARLIER_IDS.length);
+  });
+
+  it.each(modes.slice(0, 3))('receives the existing messages with a %s consumer', async (_, mode) => {
+    const { options, received } = listener({ ...mode, ...unset });
+    await cluster.scheduler.until(cluster.service().consume(options));
+    expect(await received()).toEqual(EARLIER_IDS);
+  });
+
+  it('receives the existing messages with a lite pull consumer and with a simple consumer', async () => {
+    const { client } = cluster.service();
+    await cluster.scheduler.until(client.start());
+    const pulling = client.litePullConsumer({ group: 'pulling' });
+    const simple = client.simpleConsumer({ group: 'simple', subscriptions: new Map([['orders', '*']]) });
+    await cluster.scheduler.until(pulling.subscribe('orders').then(() => Promise.all([pulling.start(), simple.start()])));
+    expect(await cluster.scheduler.until(pulling.poll())).not.toHaveLength(0);
+    expect(await cluster.scheduler.until(simple.receive())).not.toHaveLength(0);
+  });
+
+  it('receives only later messages when it broadcasts', async () => {
+    const { options, received } = listener({ messageModel: 'BROADCASTING', ...unset });
+    await cluster.scheduler.until(cluster.service().consume(options));
+    await sendLater();
+    expect(await received()).toEqual(LATER_IDS);
+  });
+
+  it('continues from the offsets that the group has', async () => {
+    const { options, received } = listener({});
+    const { consume } = cluster.service();
+    await cluster.scheduler.until(consume(options).then((consumer) => consumer.shutdown()));
+    await sendLater();
+    await cluster.scheduler.until(consume({ ...options, ...unset }));
+    expect(await received()).toEqual(LATER_IDS);
+  });
+
+  it.each(modes.slice(0, 3))('has a lag after its %s consumer has started and stopped on an empty topic', async (_, mode) => {
+    const { client, consume } = cluster.service();
+    await cluster.scheduler.until(client.start().then(() => client.admin().topics.createOrUpdate({ topic: 'empty' })));
+    const consumer = await cluster.scheduler.until(
+      consume({ ...listener({ ...mode, ...unset }).options, subscriptions: new Map([['empty', '*']]) }),
+    );
+    await cluster.scheduler.advance(10_000);
+    await cluster.scheduler.until(consumer.shutdown());
+    const producer = client.producer({ group: 'shop' });
+    await cluster.scheduler.until(producer.start().then(() => producer.send({ topic: 'empty', body: '1' })));
+    await cluster.scheduler.advance(1000);
+    expect(await cluster.scheduler.until(client.admin().groups.lag('billing'))).toBe(1);
   });
 });
 

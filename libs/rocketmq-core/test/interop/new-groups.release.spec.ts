@@ -73,7 +73,8 @@ describe.each([apache('5.5.1'), apache('4.9.7')])('a new group at $title', (serv
         clock,
         logger: { log: (level: string, text: string) => level === 'warn' && warnings.push(text) },
       });
-      await client.pushConsumer({ group: 'mail', subscriptions: new Map([['quiet', '*']]), onMessage: () => undefined }).start();
+      const options = { group: 'mail', subscriptions: new Map([['quiet', '*']]), onMessage: () => undefined };
+      await client.pushConsumer({ ...options, consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET' }).start();
       expect(warnings).toEqual([expect.stringContaining('8 messages from more than 72 h ago, the oldest from 90 days ago')]);
     });
 });

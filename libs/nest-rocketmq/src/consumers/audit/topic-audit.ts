@@ -101,7 +101,7 @@ export class TopicAudit {
    * Brokers do not record where a group has started. It has done so at the latest when this process subscribed.
    * @returns 0 if the group's start excludes no message of the period
    */
-  private async groupStartMs({ consumeFrom = 'last', subscribedAtMs = Infinity }: GroupStart): Promise<number> {
+  private async groupStartMs({ consumeFrom = 'first', subscribedAtMs = Infinity }: GroupStart): Promise<number> {
     const { snapshot, clock } = this.run;
     if (consumeFrom === 'first') return 0;
     const latestMs = Math.min(subscribedAtMs, consumeFrom === 'last' ? Infinity : consumeFrom.timestamp.getTime(), clock.now() + 1);

@@ -68,6 +68,7 @@ export function describeReadme(dialect: DatabaseDialect, start: () => Promise<Da
     await load('refunds');
     const client = `Object.assign(new Redis(${redis.port}, '127.0.0.1'), { onApplicationShutdown() { this.disconnect(); } })`;
     main = withProvider(`import { Redis } from 'ioredis';\n${main}`, 'Refunds');
+    main = main.replace('RocketMQModule.forRoot({', "$& producer: { group: 'shop' },");
     main = main.replace('providers: [', `$&{ provide: Redis, useFactory: () => ${client} }, `);
     await run(main, async (app) => {
       await app.get(RocketMQTemplate).sendInTransaction({ destination: 'refunds', payload: { id: 'o1' } });

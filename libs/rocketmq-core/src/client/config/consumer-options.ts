@@ -9,12 +9,12 @@ import { type BroadcastOptions, broadcastSettings } from './broadcast-options.js
 import { type ListenerShare, type ListenerShares, resolveShares, type ShareSettings } from './listener-shares.js';
 import { type OrderOptions, orderSettings } from './order-options.js';
 import { checkPoppedTopics, invisibleTime, type InvisibleTimeOption, type LoadBalancing } from './pop-options.js';
-import { choiceOption, duration, ranged, switchOption } from './ranges.js';
+import { choiceOption, duration, ranged, switchOption, valueOr } from './ranges.js';
 
 /** Where a group starts in a queue when the broker has no offset of it. As Java: ConsumeFromWhere. */
 export type ConsumeFromWhere = 'CONSUME_FROM_LAST_OFFSET' | 'CONSUME_FROM_FIRST_OFFSET' | 'CONSUME_FROM_TIMESTAMP';
 
-/** Settings of a push consumer. Settings that Java's DefaultMQPushConsumer also has keep its defaults. */
+/** Settings of a push consumer. Settings that Java's DefaultMQPushConsumer also has keep its defaults, except `consumeFromWhere`. */
 export interface PushConsumerOptions extends ListenerShare, OrderOptions, BroadcastOptions, InvisibleTimeOption {
   /** Consumer group: 1 to 120 characters of `%|a-zA-Z0-9_-`. */
   readonly group: string;
@@ -38,7 +38,7 @@ export interface PushConsumerOptions extends ListenerShare, OrderOptions, Broadc
    * `allocateMessageQueueStrategy` or `followQueueDoubling`.
    */
   readonly loadBalancing?: LoadBalancing;
-  /** Where a new group starts; default `CONSUME_FROM_LAST_OFFSET`. */
+  /** Where a new group starts; default `CONSUME_FROM_FIRST_OFFSET`, or `CONSUME_FROM_LAST_OFFSET` when broadcasting. */
   readonly consumeFromWhere?: ConsumeFromWhere;
   /** The start time for `CONSUME_FROM_TIMESTAMP`, milliseconds since the epoch; default 30 minutes before the start. */
   readonly consumeTimestamp?: number;
@@ -163,8 +163,12 @@ export function checkedLimit(maxReconsumeTimes: number | undefined): number | un
   return limit === -1 ? undefined : limit;
 }
 
+type StartOptions = Pick<PushConsumerOptions, 'consumeFromWhere' | 'consumeTimestamp' | 'messageModel'>;
+
 /** Where a new group starts. @throws InvalidInput */
-export function startSettings({ consumeFromWhere, consumeTimestamp }: Pick<PushConsumerOptions, 'consumeFromWhere' | 'consumeTimestamp'>) {
+export function startSettings({ consumeFromWhere, consumeTimestamp, messageModel }: StartOptions) {
+  // A broadcasting consumer keeps its offsets in a local file, so every new container would read the whole topic again.
+  const byDefault = messageModel === 'BROADCASTING' ? 'CONSUME_FROM_LAST_OFFSET' : 'CONSUME_FROM_FIRST_OFFSET';
   const places = ['CONSUME_FROM_LAST_OFFSET', 'CONSUME_FROM_FIRST_OFFSET', 'CONSUME_FROM_TIMESTAMP'] as const;
   // Java has this setting as the text yyyyMMddHHmmss. Read as milliseconds, it lies centuries ahead, and the group would skip all messages.
   if (consumeTimestamp !== undefined && !Number.isFinite(consumeTimestamp))
@@ -172,7 +176,7 @@ export function startSettings({ consumeFromWhere, consumeTimestamp }: Pick<PushC
       'consumeTimestamp',
       `consumeTimestamp is ${consumeTimestamp}, but must be a number of milliseconds since the epoch`,
     );
-  return { consumeFromWhere: choiceOption('consumeFromWhere', consumeFromWhere, places), consumeTimestamp };
+  return { consumeFromWhere: choiceOption('consumeFromWhere', valueOr(consumeFromWhere, byDefault), places), consumeTimestamp };
 }
 
 function pullSettings(options: PushConsumerOptions) {

@@ -4,7 +4,7 @@ describe('resolveLitePullOptions', () => {
   it('has the defaults of the Java client', () => {
     expect(resolveLitePullOptions({ group: 'G' })).toMatchObject({
       messageModel: 'CLUSTERING',
-      consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET',
+      consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
       allocateMessageQueueStrategy: 'AVG',
       pullBatchSize: 10,
       pullThresholdForAll: 10_000,

@@ -5,11 +5,11 @@ import { type BroadcastOptions, broadcastSettings } from './broadcast-options.js
 import { checkedStrategy, type ConsumeFromWhere, startSettings } from './consumer-options.js';
 import { duration, ranged, switchOption } from './ranges.js';
 
-/** Settings of a lite pull consumer. Settings that Java's DefaultLitePullConsumer also has keep its defaults. */
+/** Settings of a lite pull consumer. Settings that Java's DefaultLitePullConsumer also has keep its defaults, except `consumeFromWhere`. */
 export interface LitePullConsumerOptions extends Pick<BroadcastOptions, 'messageModel' | 'localOffsetStoreDir'> {
   /** Consumer group: 1 to 120 characters of `%|a-zA-Z0-9_-`. */
   readonly group: string;
-  /** Where a new group starts; default `CONSUME_FROM_LAST_OFFSET`. */
+  /** Where a new group starts; default `CONSUME_FROM_FIRST_OFFSET`, or `CONSUME_FROM_LAST_OFFSET` when broadcasting. */
   readonly consumeFromWhere?: ConsumeFromWhere;
   /** The start time for `CONSUME_FROM_TIMESTAMP`, milliseconds since the epoch; default 30 minutes before the start. */
   readonly consumeTimestamp?: number;

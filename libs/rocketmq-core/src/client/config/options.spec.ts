@@ -107,7 +107,7 @@ describe('resolveConsumerOptions', () => {
     expect(resolveConsumerOptions(base)).toMatchObject({
       shares: [{ concurrency: 20, batchSizeMax: 1, batchWaitMs: 0 }],
       shareOf: undefined,
-      consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET',
+      consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
       allocateMessageQueueStrategy: 'AVG',
       pullBatchSize: 32,
       pullBatchSizeInBytes: 262_144,

@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { InvalidInput } from '../errors.js';
 
 /** Options often come from the environment, as text, although their type says otherwise. An empty text is not set, as for the servers. */
-const valueOr = (value: unknown, fallback: unknown): unknown =>
+export const valueOr = (value: unknown, fallback: unknown): unknown =>
   typeof value === 'string' ? value.trim() || fallback : (value ?? fallback);
 
 const refusal = (field: string, value: unknown, expected: string) =>
