@@ -24,7 +24,7 @@ import { type AppendOutcome, MessageStore } from '../../rocketmq-core/src/store/
 import { storedMessage } from '../../rocketmq-core/testing/stored-message.js';
 import { Bed } from '../../rocketmq-grpc/test/kit/bed.js';
 import { RocketMQHealthIndicator } from '../src/health/index.js';
-import { RocketMQConnection, RocketMQListenerRegistry, RocketMQModule, type SendInterceptor } from '../src/index.js';
+import { RocketMQConnection, RocketMQListenerRegistry, RocketMQModule, RocketMQTemplate, type SendInterceptor } from '../src/index.js';
 import { OutboxRelay } from '../src/outbox/relay-loop.js';
 import { ConnectionTransport } from '../src/outbox/connection-transport.js';
 import { SimulatedTable } from './relay/simulated-table.js';
@@ -332,14 +332,27 @@ describe('custom code in a relay', () => {
 describe('a status that lasts', () => {
   const problems = async () => (await connection.problems.read()).problems;
 
-  it.each(RESULTS.slice(1, -1))('resolves direct sends with %s, warns once, and is a problem until a send is confirmed', async (result) => {
+  it.each(RESULTS.slice(1, -1))('reports %s to direct sends, warns once, and is a problem until a send is confirmed', async (result) => {
     const status = result.toUpperCase().replaceAll('-', '_');
     const imports = [RocketMQModule.forRoot(connection.options)];
     const app = await (await Test.createTestingModule({ imports }).compile()).init();
     stops.unshift(() => app.close());
     connection = app.get(RocketMQConnection);
     resultOf = () => result;
-    expect([await send(), await send()]).toMatchObject([{ status }, { status }]);
+    const template = app.get(RocketMQTemplate);
+    const failure = { name: 'SendFailed', outcome: 'unknown', result: { status } };
+    const batchFailure = {
+      outcome: 'unknown',
+      results: [
+        { sent: false, error: failure },
+        { sent: false, error: failure },
+      ],
+    };
+    expect(await Promise.allSettled([send(), template.send(name, 1), template.sendBatch(name, [1, 2])])).toMatchObject(
+      status === 'SLAVE_NOT_AVAILABLE'
+        ? [{ value: { status } }, { value: { status } }, { value: [{ result: { status } }, { result: { status } }] }]
+        : [{ reason: failure }, { reason: failure }, { reason: batchFailure }],
+    );
     expect(warnings).toEqual([expect.stringContaining(status)]);
     resultOf = () => 'ok';
     await send({ waitStoreMsgOK: false });

@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import { Test, type TestingModule } from '@nestjs/testing';
-import { isSendFailed } from 'rocketmq-core/client';
+import { isSendFailed, type SendFailed } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { lastValueFrom } from 'rxjs';
 import { z } from 'zod';
@@ -67,6 +67,11 @@ afterAll(() => client.close().then(() => app.close()));
 const seat = z.object({ row: z.number().min(1) });
 const typed = (payload: typeof seat, codec = jsonCodec) => defineTopics({ seats: { topic: 'seats', payload, codec } }).seats;
 const slowSeat = seat.refine(() => Promise.resolve(true));
+const failureOf = (sent: Promise<unknown>) =>
+  sent.then(
+    () => Promise.reject(new Error('it was sent')),
+    (error: SendFailed) => error,
+  );
 const transaction = (work: (transaction: unknown) => Promise<unknown>) => app.get<RocketMQDatabase>(RocketMQDatabase).transaction(work);
 
 describe.each([
@@ -120,13 +125,15 @@ describe('a batch whose messages have their own ids and one sharding key', () =>
 
   it('keeps its order even if the first message is the slowest', async () => {
     const uneven = seat.refine(({ row }) => new Promise((resolve) => (row === 1 ? setImmediate(resolve, true) : resolve(true))));
-    const offsets = (await template.sendBatch(typed(uneven), records)).map((item) => item.sent && item.result.queueOffset);
+    const { results = [], retrySafe } = await failureOf(template.sendBatch(typed(uneven), records));
+    expect(retrySafe).toBe(false);
+    const offsets = results.map((item) => item.sent && item.result.queueOffset);
     expect(offsets).toEqual([offsets[0], false, Number(offsets[0]) + 1]);
   });
 
   it('stops at a lost connection, and reports that the rest is safe to send again', async () => {
     testing.faults.dropAcks(Infinity);
-    const results = await template.sendBatch('seats:cut', records).finally(() => testing.faults.clear());
+    const { results = [] } = await failureOf(template.sendBatch('seats:cut', records)).finally(() => testing.faults.clear());
     expect(results.map((item) => !item.sent && isSendFailed(item.error) && item.error.outcome)).toEqual(['unknown', 'failed', 'failed']);
     expect((await testing.published('seats:cut')).at(-1)?.payload).toEqual({ row: 1 });
   });
@@ -137,7 +144,9 @@ it('sends the rest of a batch whose selector chooses a failing queue for one mes
     testing.faults.dropAcks(tags === 'away' ? Infinity : 0);
     return queues[tags === 'away' ? 0 : 1] as Queue;
   };
-  const results = await template.sendBatch('seats', [new RocketMQRecord(1, { tag: 'away' }), 2], { selector, delayMs: 1000 });
+  const { results } = await failureOf(
+    template.sendBatch('seats', [new RocketMQRecord(1, { tag: 'away' }), 2], { selector, delayMs: 1000 }),
+  );
   testing.faults.clear();
   expect(results).toMatchObject([{ sent: false, error: { retriable: true } }, { sent: true }]);
 });
@@ -160,11 +169,11 @@ describe('a send that fails without throwing', () => {
   const keyed = ['a', 'b'].map((shardingKey) => new RocketMQRecord(1, { shardingKey }));
 
   it.each<[string, (topic: string) => unknown]>([
-    ['plain-batch', (topic) => template.sendBatch(topic, [1, 2])],
-    ['keyed-batch', (topic) => template.sendBatch(topic, keyed)],
-    ['delayed-batch', (topic) => template.sendBatch(topic, [1, 2], { delayMs: 1000 })],
-    ['joined-batch', (topic) => transaction(() => template.sendBatch(topic, [1n], { delayMs: 1000 }))],
-    ['producer-batch', async (topic) => (await connection.producer()).sendBatch([{ topic, body: '1' }])],
+    ['plain-batch', (topic) => void template.sendBatch(topic, [1, 2])],
+    ['keyed-batch', (topic) => void template.sendBatch(topic, keyed)],
+    ['delayed-batch', (topic) => void template.sendBatch(topic, [1, 2], { delayMs: 1000 })],
+    ['refused-send', (topic) => void template.send(topic, Promise.resolve(1))],
+    ['refused-oneway', (topic) => void template.sendOneway(topic, Promise.resolve(1))],
     ['ignored-event', (topic) => client.emit(topic, 1)],
     ['abandoned-event', (topic) => client.emit(topic, 1).subscribe().unsubscribe()],
     ['refunds', (destination) => template.sendInTransaction({ destination, payload: 1 })],
@@ -187,9 +196,26 @@ describe('a send that fails without throwing', () => {
     expect(await problemsOf('awaited')).toEqual([]);
   });
 
-  it('stays in the results of the batch, and is a problem for two minutes', async () => {
-    expect(await template.sendBatch('missing', [1])).toMatchObject([{ sent: false }]);
-    expect(await problemsOf('missing')).toEqual(['send-failed']);
+  it.each<[string, (topic: string) => Promise<unknown>]>([
+    ['awaited-batch', (topic) => template.sendBatch(topic, [1])],
+    ['joined-batch', (topic) => transaction(() => template.sendBatch(topic, [1n], { delayMs: 1000 }))],
+    ['producer-batch', async (topic) => (await connection.producer()).sendBatch([{ topic, body: '1' }])],
+  ])('is left to the caller, whose error has the results: %s', async (topic, send) => {
+    const error = await failureOf(send(topic));
+    expect(error).toMatchObject({ name: 'SendFailed', retrySafe: true, results: [{ sent: false, error: error.cause }] });
+    expect(await problemsOf(topic)).toEqual([]);
+  });
+
+  it('is left to a caller that awaits or returns a refused send', async () => {
+    const refused = () => template.send('refused', Promise.resolve(1));
+    await expect((async () => await refused())()).rejects.toThrow('await it first');
+    await expect(Promise.resolve().then(refused)).rejects.toThrow('await it first');
+    expect((await connection.problems.read()).problems.filter(({ text }) => text.includes('refused '))).toEqual([]);
+  });
+
+  it('is a problem for two minutes', async () => {
+    void template.sendBatch('missing', [1]);
+    await eventually(async () => (await problemsOf('missing')).includes('send-failed'));
     await testing.advance(120_000);
     expect(await problemsOf('missing')).toEqual([]);
   });

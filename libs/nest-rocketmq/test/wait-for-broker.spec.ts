@@ -55,6 +55,57 @@ async function application(more: RocketMQConnectionOptions = {}, metadata: Modul
   return app;
 }
 
+describe('an event of a client without waitForBrokerMs', () => {
+  async function clientOf(more: RocketMQConnectionOptions = {}) {
+    const client = new RocketMQClient({ namesrvAddr: servers.namesrvAddr, ...more });
+    opened.push(client);
+    await client.connect();
+    return client;
+  }
+
+  it.each([
+    ['a connected client', {}, true],
+    ['a client that has never connected', {}, false],
+    ['automatic batches', { producer: { autoBatch: true } }, true],
+  ])('outlasts a restart if it has no subscriber, and otherwise fails: %s', async (_, more, isConnected) => {
+    const app = await application();
+    const [received, all] = [[] as unknown[], signal()];
+    const handler = (payload: unknown) => void (received.push(payload) === 6 && all.fire());
+    await app.get(RocketMQListenerRegistry).register({ id: 'mails', topic: 'mails', group: 'mails', orderly: true, handler });
+    const client = await clientOf(more);
+    await (isConnected ? firstValueFrom(client.emit('other', 0)) : client.close());
+    await servers.onApplicationShutdown();
+    for (const payload of [1, 2, 3]) client.emit('mails', new RocketMQRecord(payload, { shardingKey: 'one' }));
+    for (const payload of ['a', 'b', 'c']) client.emit('mails', payload);
+    await expect(firstValueFrom(client.emit('mails', 'awaited'))).rejects.toMatchObject({ retriable: true });
+    await startServers();
+    await all.fired;
+    expect(received.filter((payload) => typeof payload === 'number')).toEqual([1, 2, 3]);
+    expect(received.filter((payload) => typeof payload === 'string').sort()).toEqual(['a', 'b', 'c']);
+  });
+
+  it('stops waiting when it gets a subscriber, as the result of a controller does', async () => {
+    const reached = signal();
+    const client = await clientOf({ sendInterceptors: [(_, next) => (reached.fire(), next())] });
+    await servers.onApplicationShutdown();
+    const event = client.emit('mails', 1);
+    await reached.fired;
+    await expect(firstValueFrom(event)).rejects.toThrow('set waitForBrokerMs');
+  });
+
+  it.each([
+    [{}, { timeoutMs: 4000 }, 'has waited'],
+    [{ waitForBrokerMs: 0 }, {}, 'set waitForBrokerMs'],
+  ])('is reported when it gives up (%j, %j)', async (more, limits, text) => {
+    const client = await clientOf(more);
+    await firstValueFrom(client.emit('mails', 0));
+    await servers.onApplicationShutdown();
+    client.emit('mails', new RocketMQRecord(1, limits));
+    await eventually(() => client.unwrap().failedSends.problems.length > 0);
+    expect(client.unwrap().failedSends.problems).toMatchObject([{ reason: expect.stringContaining(text) }]);
+  });
+});
+
 describe('waitForBrokerMs', () => {
   it('lets the sends of the template outlast a restart, unless they have a shorter timeoutMs', async () => {
     @TransactionListener({ topic: 'payments' })

@@ -111,7 +111,7 @@ describe('a broker that refuses messages', () => {
     const send = await startSending();
     const release = files.holdSyncs();
     cleanups.push(release);
-    expect(await send()).toBe('FLUSH_DISK_TIMEOUT');
+    expect(await send()).toContain('responded with FLUSH_DISK_TIMEOUT');
     await awaitRefusals(/blocked/);
     await expectProblem(/the disk has blocked writes/);
     expect(await send()).toContain('busy');

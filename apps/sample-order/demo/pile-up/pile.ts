@@ -64,9 +64,7 @@ export class Pile {
       for (let batch = 0; batch * batchSize < count; batch += 1) {
         const numbers = Array.from({ length: Math.min(batchSize, count - batch * batchSize) }, () => this.ledger.nextNumber());
         const messages = numbers.map((number) => ({ topic, keys: `order-${number}`, body: String(number) }));
-        const results = await producer.sendBatch(messages, { queue: { topic, brokerName, queueId: batch % queues } });
-        const failure = results.find((result) => !result.sent);
-        if (failure) throw failure.error;
+        await producer.sendBatch(messages, { queue: { topic, brokerName, queueId: batch % queues } });
       }
     } finally {
       await connection.close();

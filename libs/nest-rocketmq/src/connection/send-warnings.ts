@@ -11,19 +11,6 @@ import { intendedName } from './misspelling.js';
 /** An application may compute its topics and tags, so only the first ones are checked and remembered. */
 const DESTINATIONS_MAX = 1000;
 
-/** The options of the client's producer that the template ignores, each with its remedy. */
-const CLIENT_OPTIONS = {
-  delaySec: 'use delayMs, in milliseconds',
-  delayTimeLevel: 'use delayLevel',
-  tags: 'use tag',
-  queue: 'use shardingKey or selector',
-  arg: 'let the selector read the value from its closure',
-};
-
-/** Runs for every send, so it reads each name directly. */
-const hasClientOption = ({ delaySec, delayTimeLevel, tags, queue, arg }: Record<string, unknown>): boolean =>
-  (delaySec ?? delayTimeLevel ?? tags ?? queue ?? arg) !== undefined;
-
 interface CheckedDestination {
   isOrderChecked: boolean;
   isTransactionChecked: boolean;
@@ -47,7 +34,6 @@ export class SendWarnings {
 
   check({ topic, tag }: OutgoingAbout, options: Pick<SendOptions, 'shardingKey' | 'selector'>, isTransactional: boolean): void {
     const { shardingKey, selector } = options;
-    if (hasClientOption(options)) this.warnAboutClientOptions(options);
     const destination = this.checked.get(topic)?.get(tag) ?? this.checkDestination(topic, tag);
     if (destination === undefined) return;
     if (!isTransactional && !destination.isTransactionChecked) {
@@ -66,15 +52,6 @@ export class SendWarnings {
     destination.isBodyChecked = true;
     const mistake = jsonMistake(payload, Buffer.isBuffer(encoded) ? encoded : encoded.body);
     if (mistake !== undefined) this.warnOnce('json-payload', `the payload for ${topic} ${mistake}`);
-  }
-
-  /** The compiler does not notice these names if the options come from a variable. */
-  private warnAboutClientOptions(options: Record<string, unknown>): void {
-    for (const [name, remedy] of Object.entries(CLIENT_OPTIONS)) {
-      if ((options[name] ?? undefined) === undefined || this.warned.has(name)) continue;
-      this.warned.add(name);
-      this.logger.warn(`a message is sent without its option ${name}, which only the client's producer accepts: ${remedy}`);
-    }
   }
 
   private checkPlainSend(topic: string, tag: string | undefined): void {

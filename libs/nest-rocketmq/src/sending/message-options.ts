@@ -78,5 +78,24 @@ export function assertGeneratedId({ messageId }: MessageOptions, kind: string): 
   if (messageId !== undefined) throw new InvalidInput('messageId', `${kind} cannot have a messageId: use keys to identify it`);
 }
 
+/** The options that only the client's producer has, each with its remedy. */
+const PRODUCER_OPTIONS = {
+  delaySec: 'use delayMs, in milliseconds',
+  delayTimeLevel: 'use delayLevel',
+  tags: 'use tag',
+  queue: 'use shardingKey or selector',
+  arg: 'let the selector read the value from its closure',
+};
+
+/** The compiler does not notice these names if the options come from a variable. @throws InvalidInput */
+export function assertNoProducerOption(options: MessageOptions): void {
+  const given = options as Readonly<Record<string, unknown>>;
+  // Every send runs this line, and fixed names are faster to read than computed ones.
+  if ((given.delaySec ?? given.delayTimeLevel ?? given.tags ?? given.queue ?? given.arg) === undefined) return;
+  for (const [name, remedy] of Object.entries(PRODUCER_OPTIONS))
+    if ((given[name] ?? undefined) !== undefined)
+      throw new InvalidInput(name, `only the client's producer has the option ${name}: ${remedy}`);
+}
+
 export const isDelayed = ({ delayLevel = 0, delayMs, deliverAt }: DelayOptions): boolean =>
   delayLevel !== 0 || delayMs !== undefined || deliverAt !== undefined;

@@ -217,17 +217,20 @@ describe('a send', () => {
     expect(linesWith('the payload for mails')).toEqual([expect.stringContaining(text)]);
   });
 
-  it("names each option of the client's producer once, and sends the message without it", async () => {
-    const template = await templateOf();
-    const options = { keys: 'o1', delaySec: 1800, delayTimeLevel: 16, tags: 'late', queue: undefined };
-    await template.send('dropped-options', 1, options);
-    await template.sendBatch('dropped-options', [2], options);
-    expect(linesWith("only the client's producer").map((line) => /option (\w+)/.exec(line)?.[1])).toEqual([
-      'delaySec',
-      'delayTimeLevel',
-      'tags',
-    ]);
-    expect(await testing.published('dropped-options')).toHaveLength(2);
+  it.each(Object.entries({ delaySec: 1800, delayTimeLevel: 16, tags: 'late', queue: {}, arg: 0 }))(
+    "refuses a send with the option %s of the client's producer",
+    async (field, value) => {
+      const template = await templateOf();
+      const options = { keys: 'o1', [field]: value };
+      await expect(template.send('foreign-options', 1, options)).rejects.toMatchObject({ name: 'InvalidInput', field });
+      await expect(template.sendBatch('foreign-options', [2], options)).rejects.toMatchObject({ name: 'InvalidInput', field });
+    },
+  );
+
+  it("accepts options in which those of the client's producer are empty", async () => {
+    const options = { keys: 'o1', delaySec: undefined, tags: null, attempts: 3 };
+    await (await templateOf()).send('empty-options', 1, options);
+    expect(await testing.published('empty-options')).toHaveLength(1);
   });
 
   it('does not warn about a payload that its codec preserves', async () => {

@@ -1,6 +1,7 @@
 import { isOperationFailed, OperationFailed, type OperationReason } from '../base/index.js';
 import { NOT_READY_REMARK, ResponseCode } from '../protocol/index.js';
 import type { LogLevel } from '../runtime/index.js';
+import type { BatchItemResult, SendResult } from './message-types.js';
 
 // A process may load two copies of this package, so errors are recognised by a symbol instead of their class.
 const kind = Symbol.for('rocketmq-core.client-error');
@@ -138,6 +139,8 @@ export interface SendFailure {
   readonly responseCode?: number | undefined;
   /** Broker of the last attempt. */
   readonly brokerName?: string | undefined;
+  readonly result?: SendResult | undefined;
+  readonly results?: readonly BatchItemResult[] | undefined;
   readonly cause?: unknown;
 }
 
@@ -149,6 +152,10 @@ export class SendFailed extends OperationFailed {
   readonly attempts: number;
   readonly responseCode: number | undefined;
   readonly brokerName: string | undefined;
+  /** The response of a broker that has stored the message, but whose disk or replicas have not confirmed it. */
+  readonly result: SendResult | undefined;
+  /** For `sendBatch`, the result of each message, in the order of the batch. */
+  readonly results: readonly BatchItemResult[] | undefined;
 
   constructor(message: string, failure: SendFailure) {
     const { reason, cause } = failure;
@@ -157,6 +164,26 @@ export class SendFailed extends OperationFailed {
     this.attempts = failure.attempts;
     this.responseCode = failure.responseCode;
     this.brokerName = failure.brokerName;
+    this.result = failure.result;
+    this.results = failure.results;
+  }
+
+  /** The error of a batch, which describes its first failure. @returns undefined if every message was sent @internal */
+  static ofBatch(results: readonly BatchItemResult[]): SendFailed | undefined {
+    const errors = results.filter((item) => !item.sent).map(({ error }) => error);
+    const [cause] = errors;
+    if (cause === undefined) return undefined;
+    const mayBeStored = errors.length < results.length || errors.some((error) => isSendFailed(error) && !error.retrySafe);
+    const first = isSendFailed(cause) ? cause : undefined;
+    return new SendFailed(`failed to send ${errors.length} of ${results.length} messages: ${cause.message}`, {
+      reason: isOperationFailed(cause) ? cause.reason : 'refused',
+      outcome: mayBeStored ? 'unknown' : 'failed',
+      attempts: first?.attempts ?? 0,
+      responseCode: first?.responseCode,
+      brokerName: first?.brokerName,
+      results,
+      cause,
+    });
   }
 
   /** Whether the message can be sent again without the risk of a duplicate. */

@@ -106,11 +106,19 @@ export interface SendOptions {
   readonly failsFast?: boolean;
   /** The first attempt goes to this broker if it has the topic, even if the sharding key belongs to another one. @internal */
   readonly preferredBroker?: string | undefined;
-  /** For a caller that gives up its own copy afterwards: the send fails unless its result passes `assertConfirmed`. @internal */
+  /** For a caller that repeats the send until it is confirmed. This limits the duplicates at a broker that is not confirming messages. @internal */
   readonly needsConfirmation?: boolean;
+  /** @internal */
+  readonly patience?: Patience | undefined;
 }
 
-/** With every status a broker has the message. Any status other than `SEND_OK` means that its flush or replication did not complete in time. */
+/** Takes the place of `waitForBrokerMs` for as long as nobody would see the failure of a send. @internal */
+export interface Patience {
+  readonly waitMs: number;
+  readonly isObserved: () => boolean;
+}
+
+/** With every status a broker has the message. With the two timeouts, it may still lose the message, so the send rejects. */
 export type SendStatus = 'SEND_OK' | 'FLUSH_DISK_TIMEOUT' | 'FLUSH_SLAVE_TIMEOUT' | 'SLAVE_NOT_AVAILABLE';
 
 /** The result of a send whose message a broker has stored. */

@@ -32,10 +32,7 @@ export interface TransactionSendOptions extends Pick<SendOptions, 'timeoutMs' | 
 
 export interface TransactionSendResult extends SendResult {
   readonly transactionId: string;
-  /**
-   * The result that was reported to the broker. When the send status is not `SEND_OK`, the local transaction does not run and the result is
-   * `rollback`.
-   */
+  /** The result that was reported to the broker. */
   readonly transactionState: TransactionState;
   /** The exception of `executeLocalTransaction`. */
   readonly localError?: unknown;

@@ -1,4 +1,4 @@
-import { ClientInstance, createReply } from '../../src/client/index.js';
+import { ClientInstance, createReply, type SendFailed } from '../../src/client/index.js';
 import { DeleteSubscriptiongroup, ResponseCode } from '../../src/protocol/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { signedBy, SigningClient } from '../access/access-fixture.js';
@@ -65,7 +65,10 @@ describe('a client of a broker with the limits and ways of older installations',
   }
 
   it('splits a batch until it fits, in order, and fails only the message that is too large', async () => {
-    const results = await sendBatch([...Array<number>(200).fill(1000), 70_000, 10]);
+    const results = await sendBatch([...Array<number>(200).fill(1000), 70_000, 10]).then(
+      () => [],
+      (error: SendFailed) => error.results ?? [],
+    );
     const offsets = results.map((item) => (item.sent ? item.result.queueOffset : 'failed'));
     expect(offsets).toEqual([...Array(200).keys(), 'failed', 200]);
   });

@@ -222,5 +222,5 @@ it('without waitForBrokerMs, a send fails after its three attempts and names the
 it('the producer of a tool does not advise an option that its user cannot set', async () => {
   const producer = await strandedProducer({ waitForBrokerMs: undefined, isBuiltIn: true });
   expect((await failure(producer.send(message))).message).not.toMatch(/waitForBrokerMs|outbox/);
-  expect(await producer.sendBatch([message])).toMatchObject([{ error: { message: expect.not.stringMatching(/waitForBrokerMs|outbox/) } }]);
+  await expect(producer.sendBatch([message])).rejects.toMatchObject({ message: expect.not.stringMatching(/waitForBrokerMs|outbox/) });
 });

@@ -1,5 +1,5 @@
 import { messageOf } from '../../src/base/index.js';
-import type { ClientInstance, SendResult, TransactionProducer } from '../../src/client/index.js';
+import { type ClientInstance, isSendFailed, type SendResult, type TransactionProducer } from '../../src/client/index.js';
 import { pick } from '../simulation/faults.js';
 import type { Sent } from './entry.js';
 import { idOf } from './listener.js';
@@ -100,6 +100,10 @@ export class Shop {
     const options = { shardingKey: first.key };
     if (first.way === 'plain') return [await this.producer.send(messageFor(first), options)];
     if (first.way === 'transactional') return [await this.producer.sendInTransaction(messageFor(first), first, options)];
-    return (await this.producer.sendBatch(all.map(messageFor), options)).map((item) => (item.sent ? item.result : undefined));
+    const items = await this.producer.sendBatch(all.map(messageFor), options).catch((error: unknown) => {
+      if (isSendFailed(error) && error.results !== undefined) return error.results;
+      throw error;
+    });
+    return items.map((item) => (item.sent ? item.result : undefined));
   }
 }

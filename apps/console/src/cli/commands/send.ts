@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { MessageQueue } from 'rocketmq-core/client';
+import { isSendFailed, type MessageQueue } from 'rocketmq-core/client';
 import { defaulted, defineCommand, multiple, optional, required } from '../definition/command.js';
 import { NotFound, UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
@@ -53,7 +53,11 @@ export const sendMessage = defineCommand({
     await client.start();
     const producer = client.producer({ group: PRODUCER_GROUP, isBuiltIn: true });
     await producer.start();
-    const sent = await producer.send(message, { queue, shardingKey, signal: session.signal });
+    const sent = await producer.send(message, { queue, shardingKey, signal: session.signal }).catch((error: unknown) => {
+      // The ids let the operator look for an unconfirmed message before sending it again.
+      if (isSendFailed(error) && error.result !== undefined) return error.result;
+      throw error;
+    });
     const { status, messageId, offsetMessageId, queueOffset } = sent;
     if (status !== 'SEND_OK') session.fail(`the broker received the message, but has not confirmed that it is durable: ${status}`);
     return { status, messageId, offsetMessageId, ...placeOf(sent.queue), queueOffset };

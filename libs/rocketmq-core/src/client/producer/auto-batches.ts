@@ -2,7 +2,7 @@ import { isRetryTopic, ResponseCode } from '../../protocol/index.js';
 import { type Clock, countdown } from '../../runtime/index.js';
 import type { ProducerSettings } from '../config/producer-options.js';
 import { isSendFailed } from '../errors.js';
-import type { SendOptions } from '../message-types.js';
+import type { Patience, SendOptions } from '../message-types.js';
 import { batchPayload, type CheckedMessage, singlePayload } from './outgoing.js';
 import type { Sender, Stored } from './sender.js';
 
@@ -16,6 +16,7 @@ const PROPERTIES_LENGTH_MAX = 8 * 1024;
 class JoinedSend {
   constructor(
     readonly message: CheckedMessage,
+    readonly patience: Patience | undefined,
     readonly resolve: (stored: Stored | Promise<Stored>) => void,
     readonly reject: (error: unknown) => void,
   ) {}
@@ -39,6 +40,12 @@ export const isRefusedContent = (error: unknown): boolean =>
 const isSpecial = ({ delayed, hasPriority, reply, fifoKey }: CheckedMessage): boolean =>
   delayed || hasPriority || reply || fifoKey !== undefined;
 
+/** A batch waits for as long as the failure of any of its messages would go unnoticed. */
+function sharedPatience(sends: readonly JoinedSend[]): Patience | undefined {
+  const first = sends[0]?.patience;
+  return first && { waitMs: first.waitMs, isObserved: () => sends.every(({ patience }) => patience?.isObserved() !== false) };
+}
+
 /** The option `autoBatch`: joins the sends to a topic that begin in one turn of the event loop. No message waits for a timer. */
 export class AutoBatches {
   private open = new Map<string, Batch>();
@@ -54,13 +61,14 @@ export class AutoBatches {
   }
 
   /** @returns the answer as if the message had been sent alone @throws SendFailed */
-  send(message: CheckedMessage): Promise<Stored> {
+  send(message: CheckedMessage, patience?: Patience): Promise<Stored> {
+    const key = patience === undefined ? message.topic : `${message.topic} ${patience.waitMs}`;
     return new Promise((resolve, reject) => {
       if (this.open.size === 0) this.parts.clock.nextTurn(() => this.endTurn());
-      let batch = this.open.get(message.topic);
-      if (batch === undefined) this.open.set(message.topic, (batch = { sends: [], size: 0 }));
+      let batch = this.open.get(key);
+      if (batch === undefined) this.open.set(key, (batch = { sends: [], size: 0 }));
       batch.size += message.body.length + message.properties.length;
-      if (batch.sends.push(new JoinedSend(message, resolve, reject)) < COUNT_MAX && batch.size < SIZE_MAX) return;
+      if (batch.sends.push(new JoinedSend(message, patience, resolve, reject)) < COUNT_MAX && batch.size < SIZE_MAX) return;
       batch.size = 0;
       void this.sendTogether(batch.sends.splice(0));
     });
@@ -78,17 +86,18 @@ export class AutoBatches {
     const { sendMsgTimeoutMs: timeoutMs, waitForBrokerMs } = settings;
     if (sends.length < 2) return this.sendEach(sends, timeoutMs);
     const leftMs = countdown(clock, timeoutMs);
+    const patience = sharedPatience(sends);
     try {
       const messages = sends.map(({ message }) => message);
       const room = { count: messages.length, bytes: messages.reduce((bytes, { body }) => bytes + body.length, 0) };
-      const stored = await sender.send(batchPayload(messages), 'any', { timeoutMs, waitForBrokerMs, room });
+      const stored = await sender.send(batchPayload(messages), 'any', { timeoutMs, waitForBrokerMs, patience, room });
       const offsetIds = stored.msgId.split(',');
       sends.forEach(({ message, resolve }, at) => {
         resolve({ ...stored, queueOffset: stored.queueOffset + at, msgId: offsetIds[at] ?? '', transactionId: message.messageId });
       });
     } catch (error) {
       // A batch that has waited for its broker has no time left.
-      if (isRefusedContent(error)) this.sendEach(sends, waitForBrokerMs > 0 ? timeoutMs : leftMs());
+      if (isRefusedContent(error)) this.sendEach(sends, (patience?.waitMs ?? waitForBrokerMs) > 0 ? timeoutMs : leftMs());
       else for (const { reject } of sends) reject(error);
     }
   }
@@ -96,6 +105,7 @@ export class AutoBatches {
   private sendEach(sends: readonly JoinedSend[], timeoutMs: number): void {
     const { sender, settings } = this.parts;
     const limits = { timeoutMs, waitForBrokerMs: settings.waitForBrokerMs };
-    for (const { message, resolve } of sends) resolve(sender.send(singlePayload(message, settings), 'any', limits));
+    for (const { message, patience, resolve } of sends)
+      resolve(sender.send(singlePayload(message, settings), 'any', { ...limits, patience }));
   }
 }

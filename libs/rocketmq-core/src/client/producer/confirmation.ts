@@ -2,7 +2,7 @@ import { OperationFailed } from '../../base/index.js';
 import { type MessageQueue, PropertyName, propertyOf, ResponseCode } from '../../protocol/index.js';
 import { type Clock, Cooldown, type Logger } from '../../runtime/index.js';
 import type { ApplicationProblem } from '../application-problems.js';
-import { SendFailed } from '../errors.js';
+import { isSendFailed, SendFailed } from '../errors.js';
 import type { SendResult, SendStatus } from '../message-types.js';
 import type { Payload } from './outgoing.js';
 
@@ -28,16 +28,31 @@ const EXPLANATIONS = {
  * SLAVE_NOT_AVAILABLE counts, because only a SYNC_MASTER of Apache 4 returns it for a stored message (CommitLog.submitReplicaRequest). Its role is
  * fixed, so no election can discard the message, and the status lasts for as long as it has no slave.
  */
-const isConfirmed = (status: SendStatus): boolean => status === 'SEND_OK' || status === 'SLAVE_NOT_AVAILABLE';
+export const isConfirmed = (status: SendStatus): boolean => status === 'SEND_OK' || status === 'SLAVE_NOT_AVAILABLE';
+
+type Response = Pick<SendResult, 'status'> & { readonly queue?: MessageQueue };
+
+export const unconfirmed = ({ status, queue }: Response, result?: SendResult): SendFailed =>
+  new SendFailed(`the broker responded with ${status}, so it may still lose the message`, {
+    reason: 'timeout',
+    outcome: 'unknown',
+    attempts: 1,
+    brokerName: queue?.brokerName,
+    result,
+  });
+
+/** @returns the broker's response if the send has failed only for lack of a confirmation @throws any other error */
+export function unconfirmedResult(error: unknown): SendResult {
+  if (isSendFailed(error) && error.result !== undefined) return error.result;
+  throw error;
+}
 
 /**
- * Checks the result of a send before you give up your own copy of the message.
+ * Checks a status as `send` does.
  * @throws SendFailed with the outcome `unknown`, unless the status is `SEND_OK` or `SLAVE_NOT_AVAILABLE`
  */
-export function assertConfirmed({ status, queue }: Pick<SendResult, 'status'> & { readonly queue?: MessageQueue }): void {
-  if (isConfirmed(status)) return;
-  const failure = { reason: 'timeout', outcome: 'unknown', attempts: 1, brokerName: queue?.brokerName } as const;
-  throw new SendFailed(`the broker responded with ${status}, so it may still lose the message`, failure);
+export function assertConfirmed(response: Response): void {
+  if (!isConfirmed(response.status)) throw unconfirmed(response);
 }
 
 /** The times are monotonic. */

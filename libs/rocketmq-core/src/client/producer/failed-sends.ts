@@ -1,7 +1,6 @@
 import { messageOf } from '../../base/index.js';
 import type { Clock, Logger } from '../../runtime/index.js';
 import type { ApplicationProblem } from '../application-problems.js';
-import type { BatchItemResult } from '../message-types.js';
 
 /** A later success does not bring the messages back, so only time ends the problem. */
 const LIFETIME_MS = 120_000;
@@ -30,14 +29,8 @@ export class FailedSends {
     for (const oldest of this.latest.keys()) if (this.latest.size > TOPICS_MAX) this.latest.delete(oldest);
   }
 
-  report(text: string, destination: string, error: unknown, count = 1): void {
-    this.logger.log('warn', text, { destination, count, error: messageOf(error) });
+  report(text: string, destination: string, error: unknown): void {
+    this.logger.log('warn', text, { destination, error: messageOf(error) });
     this.record(destination, error);
-  }
-
-  reportBatch(topic: string, results: readonly BatchItemResult[]): void {
-    const errors = results.filter((item) => !item.sent).map(({ error }) => error);
-    if (errors.length > 0)
-      this.report('failed to send messages of a batch; check the results of sendBatch', topic, errors[0], errors.length);
   }
 }

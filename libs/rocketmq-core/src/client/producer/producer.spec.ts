@@ -160,7 +160,9 @@ describe('Producer', () => {
       (parts += 1) === 2 ? Promise.reject(failure) : Promise.resolve(stored),
     );
     await producer.start();
-    const results = await producer.sendBatch(Array.from({ length: 5 }, () => ({ topic: 'T', body: 'x'.repeat(40) })));
+    const batch = producer.sendBatch(Array.from({ length: 5 }, () => ({ topic: 'T', body: 'x'.repeat(40) })));
+    await expect(batch).rejects.toMatchObject({ outcome: 'unknown', cause: failure });
+    const results = await batch.catch((error: SendFailed) => error.results ?? []);
     expect(sent.map(({ payload }) => payload.batch)).toEqual([true, true, false]);
     expect(results.map((item) => item.sent)).toEqual([true, true, false, false, true]);
     expect(results[2]).toEqual({ sent: false, messageId: 'ID3', error: failure });

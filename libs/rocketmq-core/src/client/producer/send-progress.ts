@@ -2,6 +2,7 @@ import type { OperationFailed } from '../../base/index.js';
 import type { MessageQueue } from '../../protocol/index.js';
 import { isInvalidInput, refusalText, SendFailed } from '../errors.js';
 import type { CallLimits } from '../instance/calls.js';
+import type { Patience } from '../message-types.js';
 import { type Attempt, mayHaveStored, type Stored, suggestsAbsence } from './attempt.js';
 import { assertConfirmed } from './confirmation.js';
 import type { Payload } from './outgoing.js';
@@ -22,6 +23,8 @@ export interface SendHints {
   readonly needsConfirmation?: boolean | undefined;
   /** How long the send waits for a broker. It is undefined if the option does not apply to the send, so that its error does not advise it. @internal */
   readonly waitForBrokerMs?: number | undefined;
+  /** @internal */
+  readonly patience?: Patience | undefined;
   /** Whether `timeoutMs` is the caller's own limit, which no wait extends. @internal */
   readonly isTimeoutFinal?: boolean | undefined;
   /** Takes the place of the sharding key in the order of waiting sends. @internal */
@@ -49,10 +52,6 @@ export class SendProgress {
   possibleCopies = 0;
   /** The end of the running attempts. */
   deadlineMs: number;
-  /** No pause lasts beyond this time. */
-  readonly lastStartMs: number;
-  /** The end of `waitForBrokerMs`, or undefined for a send without it. */
-  readonly waitEndMs: number | undefined;
   hasWaited = false;
   /** Whether the name servers know no broker for the topic, which they also do just after a restart. */
   lacksRoute = false;
@@ -60,6 +59,8 @@ export class SendProgress {
   wasCutOff = false;
   /** Whether the send has given up because a later one with its key got through. */
   private isOvertaken = false;
+  private readonly lastStartWithoutWaitMs: number;
+  private readonly plannedWaitEndMs: number | undefined;
   private unanswered = 0;
   private last: Attempt | undefined;
   private stored: Stored | undefined;
@@ -70,12 +71,22 @@ export class SendProgress {
     readonly hints: CallLimits & SendHints,
     startedMs: number,
   ) {
-    const { timeoutMs, waitForBrokerMs = 0, isTimeoutFinal } = hints;
+    const { timeoutMs, waitForBrokerMs = 0, isTimeoutFinal, patience } = hints;
+    const waitMs = patience?.waitMs ?? waitForBrokerMs;
     this.deadlineMs = startedMs + timeoutMs;
-    this.lastStartMs = this.deadlineMs - ANSWER_SHARE * timeoutMs;
-    if (waitForBrokerMs === 0) return;
-    this.waitEndMs = Math.min(startedMs + waitForBrokerMs, isTimeoutFinal === true ? this.lastStartMs : Infinity);
-    this.lastStartMs = Math.max(this.lastStartMs, this.waitEndMs);
+    this.lastStartWithoutWaitMs = this.deadlineMs - ANSWER_SHARE * timeoutMs;
+    if (waitMs !== 0)
+      this.plannedWaitEndMs = Math.min(startedMs + waitMs, isTimeoutFinal === true ? this.lastStartWithoutWaitMs : Infinity);
+  }
+
+  /** The end of the wait for a broker, or undefined for a send that does not wait. */
+  get waitEndMs(): number | undefined {
+    return this.hints.patience?.isObserved() === true ? undefined : this.plannedWaitEndMs;
+  }
+
+  /** No pause lasts beyond this time. */
+  get lastStartMs(): number {
+    return Math.max(this.lastStartWithoutWaitMs, this.waitEndMs ?? -Infinity);
   }
 
   get signal(): AbortSignal | undefined {
@@ -163,6 +174,7 @@ export class SendProgress {
   private get advice(): string {
     const { waitForBrokerMs, isTimeoutFinal } = this.hints;
     if (this.isOvertaken) return '. The send was not repeated, because a later message with its key has overtaken it';
+    if (this.hasWaited && this.hints.patience?.isObserved() === false) return '. The send has waited for a broker in vain';
     if (waitForBrokerMs === 0) return `. ${WAIT_REMEDY}`;
     if (waitForBrokerMs === undefined || !this.hasWaited) return '';
     return `. The send has waited for a broker for as long as waitForBrokerMs${isTimeoutFinal === true ? ' and its timeoutMs allow' : ' allows'}`;

@@ -164,7 +164,7 @@ describe('TransactionProducer', () => {
       const { producer, ended, events, scripted } = create();
       await producer.start();
       scripted.status = status;
-      await expect(producer.sendInTransaction(message, undefined)).resolves.toMatchObject({ transactionState: 'rollback', status });
+      await expect(producer.sendInTransaction(message, undefined)).rejects.toMatchObject({ outcome: 'unknown', result: { status } });
       expect(ended[0]?.commitOrRollback).toBe(SysFlag.TRANSACTION_ROLLBACK);
       expect(events.filter((event) => event.startsWith('execute'))).toEqual([]);
     },

@@ -18,6 +18,7 @@ import type { TraceSource } from '../tracer.js';
 import type { TransactionSendOptions, TransactionSendResult, TransactionState } from '../transaction-types.js';
 import { inputText } from '../input-text.js';
 import { keysText } from './outgoing.js';
+import { unconfirmed, unconfirmedResult } from './confirmation.js';
 import { Producer, type ProducerParts } from './producer.js';
 import { type CheckQuestion, stateOf, TransactionChecks } from './transaction-checks.js';
 import { LISTENER_PROPERTY, type NamedListener, TransactionListeners } from './transaction-listeners.js';
@@ -140,15 +141,11 @@ export class TransactionProducer extends Producer {
     this.executing.add(transactionId);
     try {
       const kind = { messageId: transactionId, properties, sysFlag: SysFlag.TRANSACTION_PREPARED };
-      const result = await this.sendAs(message, options, kind);
+      const result = await this.sendAs(message, options, kind).catch(unconfirmedResult);
       // As Java: without SEND_OK the half message may be lost, so the local transaction does not run.
       if (result.status !== 'SEND_OK') {
-        this.own.failedSends?.report(
-          'a local transaction did not run, because its message was not confirmed',
-          message.topic,
-          result.status,
-        );
-        return await this.endTransaction(message, result, { state: 'rollback' }, options);
+        await this.endTransaction(message, result, { state: 'rollback' }, options);
+        throw unconfirmed(result, result);
       }
       return await this.endTransaction(message, result, await this.execute(message, arg, { chosen, transactionId }), options);
     } finally {
