@@ -102,7 +102,6 @@ export class RehearsalRun implements FaultInjector {
     const [name, phase] = [this.names.nameOf(listener.name, messages), this.phaseStarts.length - 1];
     const delivery: Delivery = { name, listener, idempotency, messages, handle, phase, calls: [], problem: undefined, hasSucceeded: false };
     this.deliveries.push(delivery);
-    this.warmUp(delivery);
     const results = await this.retried(delivery, await this.firstAttempt(delivery));
     delivery.problem = problemOf(results);
     return results;
@@ -141,13 +140,6 @@ export class RehearsalRun implements FaultInjector {
     this.lastStepMs = performance.now();
     pace.stepMs = Math.max(pace.stepMs, this.lastStepMs - lastStepMs);
     return this.scheduler.notice(call);
-  }
-
-  /** On MySQL, the first call of a listener runs alone at SERIALIZABLE, which would hide the races of all later calls. */
-  private warmUp({ listener, idempotency }: Delivery): void {
-    const known = this.clean?.deliveries.find((delivery) => delivery.listener.id === listener.id);
-    const isolation = idempotency?.share?.isolation;
-    if (isolation !== undefined) isolation.needsSerializable ??= known?.idempotency?.share?.isolation?.needsSerializable;
   }
 
   private scriptFor(name: string): Script | undefined {

@@ -12,14 +12,11 @@ export class ListenerShare {
   pausing = 0;
   /** Orders the listeners by the time at which they last got a slot. */
   lastAdmission = 0;
-  /** Set by a backend that chooses the listener's isolation level. */
-  isolation: { readonly runsAlone: boolean; needsSerializable: boolean | undefined } | undefined;
   private limit = Infinity;
   private commits = 0;
   private conflictsInRow = 0;
 
   get isFull(): boolean {
-    if (this.isolation?.runsAlone === true) return this.open > 0;
     return this.open + this.pausing >= this.limit;
   }
 

@@ -66,7 +66,7 @@ export class TransactionSlots {
   }
 
   /** Must be called whenever a share may have stopped being full. */
-  admitWaiting(): void {
+  private admitWaiting(): void {
     while (!this.isFull) {
       const [request] = this.requests;
       const listener = this.nextListener();

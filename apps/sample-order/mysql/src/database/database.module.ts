@@ -18,8 +18,7 @@ import { openDataSource } from './open-data-source.js';
     // Idempotency keys, outbox and transaction log are stored beside the orders. A migration creates their tables.
     RocketMQDatabaseModule.forRootAsync({
       inject: [DataSource],
-      // The service relies on unique keys and conditional updates, so it needs neither the snapshot nor the gap locks of a stricter level.
-      useFactory: (dataSource: DataSource) => ({ adapter: typeOrmAdapter(dataSource), isolationLevel: 'READ COMMITTED' }),
+      useFactory: (dataSource: DataSource) => ({ adapter: typeOrmAdapter(dataSource) }),
     }),
   ],
   providers: [DatabaseHealth],

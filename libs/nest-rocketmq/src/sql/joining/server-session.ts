@@ -3,7 +3,6 @@ import { joinRefusal, OR_WITHOUT_TRANSACTION } from '../../common/errors.js';
 import { rowsOf, type DatabaseDialect, type Query } from '../base/database-adapter.js';
 import { causeText, isConflict } from '../../supervision/driver-errors.js';
 import { OWN_STATEMENT, type GuardedConnection, type SavepointDriver } from '../base/interception.js';
-import type { IsolationChoice } from './mysql-isolation-choice.js';
 import { StatementSavepoints } from './statement-savepoints.js';
 import { ISOLATION_LEVELS, isolationLevelIn, isStrict, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 
@@ -45,7 +44,6 @@ export class ServerSession {
     readonly dialect: DatabaseDialect,
     private readonly query: Query,
     private isolationLevel: IsolationLevel | undefined,
-    readonly choice?: IsolationChoice,
   ) {}
 
   attach(connection: GuardedConnection, nowMs: number): void {
@@ -144,11 +142,10 @@ export class ServerSession {
   }
 
   /** Running joined code at a weaker level than it asks for would lose updates without any error. @throws InvalidInput */
-  async assertIsolation(wanted: IsolationLevel | undefined, statement = `SET TRANSACTION ISOLATION LEVEL ${wanted}`): Promise<void> {
+  async assertIsolation(wanted: IsolationLevel | undefined): Promise<void> {
     // PostgreSQL has no level below READ COMMITTED.
     if (wanted === undefined || (this.dialect === 'postgres' && !isStrict(wanted))) return;
     const actual = await this.isolation();
-    if (isStrict(wanted)) this.choice?.assertSerializable(actual, statement);
     if (ISOLATION_LEVELS.indexOf(actual) >= ISOLATION_LEVELS.indexOf(wanted)) return;
     throw new InvalidInput(
       'isolationLevel',

@@ -33,13 +33,6 @@ export class UncommittedRows {
     }
   }
 
-  /** Whether a read follows a write to its table that, without the transaction, concurrent calls would see by now. */
-  readsEarlierWrite({ kind, text, own, member }: Access): boolean {
-    const wasCommitted = (table: string) =>
-      table !== ANY_TABLE && this.soleWriters.has(table) && (own === undefined || this.soleWriters.get(table) !== own);
-    return kind === 'read' && !member.isRoot && this.soleWriters.size > 0 && tablesOf(text).some(wasCommitted);
-  }
-
   /** Whether a second connection sees what the read expects: everything that the listener has written, except for the holder's rows. */
   areOnlyOf(holder: InnerTransaction, { text }: Access): boolean {
     const named = [ANY_TABLE, ...tablesOf(text)];

@@ -295,7 +295,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       expect(seen).toEqual([[{ count: 4 }]]);
     });
 
-    it('lets the last of two concurrent calls see both writes, at the level that the module chooses or advises', async () => {
+    it('lets the last of two concurrent calls see both writes, at SERIALIZABLE, which is the default in MySQL', async () => {
       const service = await start();
       const [bothWritten, counts] = [signal(), [] as number[]];
       let calls = 0;
@@ -314,23 +314,10 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
     });
 
     it('logs no warning when a listener searches a table after its write', async () => {
-      const service = await start(world.dialect === 'mysql' ? { isolationLevel: 'READ COMMITTED' } : {});
+      const service = await start();
       await service.listen(world.topic, () => write('a').then(() => source().manager.count(Write)));
       await service.template.send(world.topic, 1).then(() => world.testing.drain({ timeoutMs: 60_000 }));
-      expect([await written(), service.warnings, service.levelWarnings]).toEqual([['a'], [], []]);
-    });
-
-    itOn('mysql', 'announces a missing isolation level once, and logs the statement that raises the level without its values', async () => {
-      const service = await start();
-      const lock = () => source().query(`/* secret */ SELECT id FROM writes WHERE id = 'secret' FOR UPDATE`);
-      await service.listen(world.nextTopic, lock, { group: 'stated', idempotent: { isolationLevel: 'READ COMMITTED' } });
-      expect(service.levelWarnings).toEqual([]);
-      for (const topic of [world.topic, world.nextTopic]) await service.listen(topic, lock);
-      expect(service.levelWarnings).toEqual([expect.stringContaining('deprecated')]);
-      await service.template.sendBatch(world.topic, [1, 2]).then(() => world.testing.drain({ timeoutMs: 60_000 }));
-      const raised = new RegExp(`${world.topic} runs at SERIALIZABLE.*SELECT id FROM writes WHERE id = …`);
-      expect(service.levelWarnings.slice(1)).toEqual([expect.stringMatching(raised)]);
-      expect(service.levelWarnings.join()).not.toContain('secret');
+      expect([await written(), service.warnings]).toEqual([['a'], []]);
     });
 
     it('may fail without being awaited, if the listener catches its error', async () => {
@@ -338,15 +325,20 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       expect(await written()).toEqual(['a']);
     });
 
-    itOn('mysql', "makes a listener's reads lock their rows only in the first call, and once the listener has used a lock", async () => {
+    itOn('mysql', 'runs every call of a listener at SERIALIZABLE, but keeps a stated level and that of database.transaction', async () => {
+      await execute(rival(), 'DELETE FROM locks', 'INSERT INTO locks VALUES (1, 0)');
       const locked: boolean[] = [];
       const read = async () => {
-        await write(`row ${locked.length}`).then(() => source().query('SELECT count FROM locks'));
+        await source().query('SELECT count FROM locks');
         locked.push((await select(rival(), 'SELECT id FROM locks FOR UPDATE SKIP LOCKED')).length === 0);
       };
-      const lock = () => source().transaction((manager) => manager.query('SELECT id FROM writes FOR UPDATE'));
-      expect(await deliver(read, read, lock, read)).toEqual(Array(4).fill(undefined));
-      expect(locked).toEqual([true, false, true]);
+      const service = await start();
+      await service.listen(world.topic, read);
+      await service.listen(world.nextTopic, read, { idempotent: { isolationLevel: 'READ COMMITTED' } });
+      for (const topic of [world.topic, world.topic, world.nextTopic])
+        await service.template.send(topic, 1).then(() => world.testing.drain());
+      await service.database.transaction(read);
+      expect([locked, service.warnings]).toEqual([[true, true, false, false], []]);
     });
 
     itOn('mysql', 'refuses to read from a snapshot that is older than its lock', async () => {

@@ -38,8 +38,6 @@ export class Service {
   readonly database: RocketMQDatabase<unknown>;
   readonly outbox: RocketMQOutbox<unknown>;
   readonly template: RocketMQTemplate;
-  /** What has been logged about listeners on MySQL that have no isolation level. */
-  readonly levelWarnings: readonly string[] = [];
 
   private constructor(
     readonly app: INestApplicationContext,
@@ -69,15 +67,13 @@ export class Service {
     })
     class App {}
     const warnings: string[] = [];
-    const levelWarnings: string[] = [];
-    const warn = (text: unknown) =>
-      (String(text).includes('Set isolationLevel in RocketMQDatabaseModule') ? levelWarnings : warnings).push(JSON.stringify(text));
+    const warn = (text: unknown) => warnings.push(JSON.stringify(text));
     const logger = { log: () => undefined, warn, error: warn };
     const app = await NestFactory.createApplicationContext(App, { logger, abortOnError: false });
     const at = warnings.findIndex((text) =>
       [library.adapter, library.adapter.transparent].some((one) => text === JSON.stringify(one?.warning)),
     );
-    return Object.assign(new Service(app, library, warnings, at === -1 ? undefined : warnings.splice(at, 1)[0]), { levelWarnings });
+    return new Service(app, library, warnings, at === -1 ? undefined : warnings.splice(at, 1)[0]);
   }
 
   async write(value: number): Promise<void> {

@@ -36,7 +36,9 @@ const rehearseWith = (mistake: Mistake | undefined, choice: { only: string } | {
       for (const entity of [Voucher, Wallet, Bike, Mail]) await source.manager.deleteAll(entity);
       await source.manager.insert(Wallet, { rider: 'ann' });
       await source.manager.insert(Bike, { id: 'b1' });
-      const database = RocketMQDatabaseModule.forRoot({ adapter: typeOrmAdapter(source), createTables: true });
+      // The default level, SERIALIZABLE, prevents this mistake.
+      const level = mistake === 'reads, adds and saves' && ({ isolationLevel: 'READ COMMITTED' } as const);
+      const database = RocketMQDatabaseModule.forRoot({ adapter: typeOrmAdapter(source), createTables: true, ...level });
       const app = await Test.createTestingModule({
         imports: [RocketMQTestingModule.forRoot({ testing }), database],
         providers: [...bikeRental(mistake), { provide: DataSource, useValue: source }],

@@ -206,7 +206,8 @@ function rehearseCode(library: Library, code: Code, options: Pick<RehearsalOptio
     log: () => undefined,
     app: async (testing) => {
       await execute(library, 'DELETE FROM entries', 'DELETE FROM wallets', 'INSERT INTO wallets VALUES (100)');
-      const database = RocketMQDatabaseModule.forRoot({ adapter: library.adapter, createTables: true });
+      // At SERIALIZABLE, the default of listeners in MySQL, most of these races cannot occur.
+      const database = RocketMQDatabaseModule.forRoot({ adapter: library.adapter, createTables: true, isolationLevel: 'READ COMMITTED' });
       const imports = [RocketMQTestingModule.forRoot({ testing }), database];
       const app = await Test.createTestingModule({ imports, providers: [Wallets] }).compile();
       const { run, transactions } = library.ordinary;
