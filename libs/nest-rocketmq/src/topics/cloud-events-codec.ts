@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type Codec, type Encoded, type IncomingAbout, type OutgoingAbout, utf8Text } from './codec.js';
+import { parseJson } from './json-reading.js';
+import { jsonBytes } from './json-writing.js';
 
 /** An event of CloudEvents 1.0. Further members with string values are extension attributes. */
 export interface CloudEvent<T = unknown> {
@@ -70,13 +72,13 @@ function defaultsOf({ source, type }: CloudEventsOptions, about: OutgoingAbout):
 }
 
 function encodeStructured(event: Attributes): Encoded {
-  return { body: Buffer.from(JSON.stringify(event)), properties: { [CONTENT_TYPE]: STRUCTURED_TYPE } };
+  return { body: jsonBytes(event), properties: { [CONTENT_TYPE]: STRUCTURED_TYPE } };
 }
 
 function encodeBinary({ data, ...attributes }: Attributes): Encoded {
   const named = Object.entries(attributes).filter(([, value]) => value !== undefined && value !== '');
   return {
-    body: Buffer.from(JSON.stringify(data ?? null)),
+    body: jsonBytes(data),
     properties: Object.fromEntries(named.map(([name, value]) => [`${PREFIX}${name}`, textOf(name, value)])),
   };
 }
@@ -89,7 +91,7 @@ function textOf(name: string, value: unknown): string {
 }
 
 function decodeEvent(body: Buffer, { properties }: IncomingAbout): CloudEvent {
-  const parsed = JSON.parse(utf8Text(body).trimStart()) as unknown;
+  const parsed = parseJson(utf8Text(body).trimStart());
   if (!properties.has(`${PREFIX}specversion`)) return decodeStructured(parsed);
   const attributes: [string, unknown][] = [];
   for (const [name, value] of properties) {

@@ -1,3 +1,4 @@
+import { cloudEventsCodec } from './cloud-events-codec.js';
 import { jsonCodec, longAsTextCodec, springCodec } from './codec.js';
 
 describe.each(Object.entries({ jsonCodec, longAsTextCodec, springCodec }))('%s', (_, codec) => {
@@ -11,6 +12,33 @@ describe.each(Object.entries({ jsonCodec, longAsTextCodec, springCodec }))('%s',
 
   it('reads a replacement character that was sent as such', () => {
     expect(codec.decode(Buffer.from('["\uFFFD"]'))).toEqual(['\uFFFD']);
+  });
+});
+
+const cloudEvents = cloudEventsCodec({ source: 'shop' });
+const attributes = new Map(['id', 'source', 'type', 'specversion'].map((name) => [`CE_${name}`, '1.0']));
+
+describe.each<[string, (body: string) => unknown]>([
+  ['jsonCodec', (body) => jsonCodec.decode(Buffer.from(body))],
+  ['cloudEventsCodec', (body) => cloudEvents.decode(Buffer.from(body), { topic: 't', tags: undefined, properties: attributes })],
+])('%s', (_, decode) => {
+  it('reads an integer as a string if its digits would change, wherever it begins', () => {
+    for (let padding = 0; padding < 40; padding += 1)
+      expect(decode(`${' '.repeat(padding)}{"a":[{"id":-9007199254740993}],"n":7}`)).toEqual({ a: [{ id: '-9007199254740993' }], n: 7 });
+    expect(decode('1234567890123456789')).toBe('1234567890123456789');
+  });
+
+  it('keeps every number that JavaScript has written, and the digits in strings', () => {
+    const payload = [2 ** 53, 2 ** 63, -1e20, 1e21, 1 / 3, 1_700_000_000_000_000, 'a":1234567890123456789'];
+    expect(decode(JSON.stringify(payload))).toEqual(payload);
+  });
+
+  it.each([
+    ['{"pin":S3CRET}', 'the body is not valid JSON'],
+    ['{"pin":"S3CRET" 1}', 'the body is not valid JSON at position 16'],
+    ['[JSON at position 4711]', 'the body is not valid JSON'],
+  ])('does not quote the body %s in its error', (body, message) => {
+    expect(() => decode(body)).toThrow(new SyntaxError(message));
   });
 });
 

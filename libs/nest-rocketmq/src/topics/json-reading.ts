@@ -1,0 +1,68 @@
+// Parses JSON without rounding the 64-bit integers of other languages, and without quoting the text in an error.
+
+/** The smallest integer that JavaScript may round, 2⁵³, has this many digits. */
+const LONG_DIGITS = 16;
+/** Strings are matched as a whole, so that the digits in them stay as they are. */
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    // V8's message may quote the body, which must not reach a log, so the error is not kept as a cause.
+    const position = /JSON at position (\d+)(?: \(line \d+ column \d+\))?$/.exec((error as Error).message)?.[1];
+    throw new SyntaxError(`the body is not valid JSON${position === undefined ? '' : ` at position ${position}`}`);
+  }
+}
+
+function isDigitAt(text: string, index: number): boolean {
+  const code = text.charCodeAt(index);
+  return code >= 0x30 && code <= 0x39;
+}
+
+/** Reads each window backwards and continues after the first other character, so it skips most of an ordinary text. */
+function hasLongDigits(text: string): boolean {
+  for (let start = 0; start + LONG_DIGITS <= text.length;) {
+    let index = start + LONG_DIGITS - 1;
+    while (index >= start && isDigitAt(text, index)) index -= 1;
+    if (index < start) return true;
+    start = index + 1;
+  }
+  return false;
+}
+
+const isUnsafe = (value: unknown): boolean => typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
+
+/** Does not recurse, because JSON.parse accepts any depth. */
+function hasUnsafeNumber(payload: unknown): boolean {
+  const pending = [[payload] as object];
+  const check = (value: unknown) => {
+    if (typeof value !== 'object' || value === null) return isUnsafe(value);
+    pending.push(value);
+    return false;
+  };
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    if (Array.isArray(next)) {
+      if (next.some(check)) return true;
+    } else for (const key in next) if (check(next[key as keyof object])) return true;
+  }
+  return false;
+}
+
+const isLong = (token: string): boolean => /^-?\d+$/.test(token) && isUnsafe(Number(token));
+
+function withLongsAsText(text: string, isText: (token: string) => boolean): unknown {
+  const payload = parsed(text);
+  // Long digits are usually those of a string or a fraction, and looking at the payload shows that much sooner than tokenizing the text.
+  if (!hasLongDigits(text) || !hasUnsafeNumber(payload)) return payload;
+  return JSON.parse(text.replace(STRING_OR_NUMBER, (token) => (isText(token) ? `"${token}"` : token)));
+}
+
+/** A number that JavaScript has written reads back with the same digits, so it stays a number. */
+const wouldChange = (token: string): boolean => isLong(token) && String(Number(token)) !== token;
+
+/** Returns an integer as a string if its digits would change otherwise. @throws SyntaxError */
+export const parseJson = (text: string): unknown => withLongsAsText(text, wouldChange);
+
+/** Returns every integer beyond ±(2⁵³−1) as a string. @throws SyntaxError */
+export const parseLongsAsText = (text: string): unknown => withLongsAsText(text, isLong);

@@ -1,0 +1,102 @@
+// Writes a payload as JSON, and refuses the values that JSON would silently replace with `{}` or `null`.
+import { types } from 'node:util';
+import { InvalidInput, isInvalidInput } from 'rocketmq-core/client';
+import { isPromise } from 'rocketmq-core/internal/base';
+
+const FIELD = 'payload';
+
+interface Loss {
+  readonly what: string;
+  readonly remedy: string;
+  /** The keys that lead to the value, from the innermost outwards. */
+  readonly steps: (string | number)[];
+}
+
+interface Inspected {
+  readonly [Symbol.toStringTag]?: unknown;
+  readonly toJSON?: unknown;
+  readonly size?: unknown;
+  readonly [key: string]: unknown;
+}
+
+const loss = (what: string, remedy: string): Loss => ({ what, remedy, steps: [] });
+
+/** Follows the same members as `JSON.stringify`, which has already shown that they form no cycle. */
+function lossIn(value: unknown, key: string | number): Loss | undefined {
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : loss('not a finite number', 'send a finite number or null');
+  if (typeof value !== 'object' || value === null) return undefined;
+  const { toJSON } = value as Inspected;
+  if (typeof toJSON !== 'function') return lossInMembers(value);
+  if (types.isDate(value)) return Number.isNaN(value.getTime()) ? loss('an invalid Date', 'send a valid date or null') : undefined;
+  if (Buffer.isBuffer(value)) return undefined;
+  const json: unknown = toJSON.call(value, String(key));
+  return typeof json === 'object' && json !== null ? lossInMembers(json) : lossIn(json, key);
+}
+
+function lossInMembers(value: object): Loss | undefined {
+  if (Array.isArray(value)) {
+    for (let index = 0; index < value.length; index += 1) {
+      const found = lossIn(value[index], index);
+      if (found !== undefined) return within(index, found);
+    }
+    return undefined;
+  }
+  const object = value as Inspected;
+  let isEmpty = true;
+  // V8 runs this form of the loop without allocating a list of the keys.
+  for (const key in object) {
+    if (!Object.prototype.hasOwnProperty.call(object, key)) continue;
+    isEmpty = false;
+    const found = lossIn(object[key], key);
+    if (found !== undefined) return within(key, found);
+  }
+  return isEmpty ? lostCollection(object) : undefined;
+}
+
+function lostCollection({ [Symbol.toStringTag]: type, size }: Inspected): Loss | undefined {
+  if (type === 'Map' && size !== 0) return loss('a Map', 'convert it with Object.fromEntries()');
+  return type === 'Set' && size !== 0 ? loss('a Set', 'convert it to an array') : undefined;
+}
+
+function within(key: string | number, found: Loss): Loss {
+  found.steps.push(key);
+  return found;
+}
+
+function stringified(payload: unknown): string {
+  try {
+    return JSON.stringify(payload);
+  } catch (cause) {
+    if (!String(cause).includes('serialize a BigInt')) throw cause;
+    throw new TypeError('the payload contains a BigInt, which JSON cannot represent: convert it to a string, or use another codec', {
+      cause,
+    });
+  }
+}
+
+/** @throws InvalidInput, which names the path of a value that would be lost; TypeError for a BigInt or a cycle */
+export function jsonBytes(payload: unknown): Buffer {
+  const text = stringified(payload ?? null);
+  const body = Buffer.from(text);
+  const found = text.includes('null') || text.includes('{}') ? lossIn(payload, '') : undefined;
+  if (found === undefined) return body;
+  const subject = found.steps.length === 0 ? 'the payload' : `the field ${found.steps.reverse().join('.')} of the payload`;
+  throw new InvalidInput(FIELD, `${subject} is ${found.what}, which JSON would lose: ${found.remedy}, or use another codec`);
+}
+
+/**
+ * Encodes a payload for an application that accepts what JSON loses. A codec of the application may wrap a JSON codec without passing anything
+ * else to it, so a refused payload is encoded again in the form that JSON gives it.
+ */
+export function encodedDespiteLoss<T>(payload: unknown, encode: (payload: unknown) => T | Promise<T>): T | Promise<T> {
+  const again = (error: unknown) => {
+    if (!isInvalidInput(error) || error.field !== FIELD) throw error;
+    return encode(JSON.parse(JSON.stringify(payload)));
+  };
+  try {
+    const encoded = encode(payload);
+    return isPromise(encoded) ? Promise.resolve<T>(encoded).catch(again) : encoded;
+  } catch (error) {
+    return again(error);
+  }
+}
