@@ -1,7 +1,7 @@
 // A bike rental in the usual style of a Nest service with TypeORM repositories. Each of its mistakes can be switched on alone.
 import { Inject, Injectable, type Provider } from '@nestjs/common';
 import { Column, DataSource, Entity, type EntityManager, LessThan, PrimaryColumn, PrimaryGeneratedColumn, type Repository } from 'typeorm';
-import { Idempotent, RocketMQListener, RocketMQOutbox, RocketMQTemplate } from '../../../src/index.js';
+import { Idempotent, RocketMQDatabase, RocketMQListener, RocketMQOutbox, RocketMQTemplate } from '../../../src/index.js';
 
 export type Mistake =
   | 'checks and then inserts'
@@ -56,6 +56,7 @@ function ridersWith(mistake: Mistake | undefined): Provider {
       @Inject(Wallet) private readonly wallets: Repository<Wallet>,
       private readonly template: RocketMQTemplate,
       private readonly outbox: RocketMQOutbox<EntityManager>,
+      private readonly database: RocketMQDatabase<EntityManager>,
     ) {}
 
     @idempotentUnless(mistake === 'checks and then inserts')
@@ -78,7 +79,7 @@ function ridersWith(mistake: Mistake | undefined): Provider {
     @RocketMQListener({ topic: 'rides', group: 'receipts' })
     async sendReceipt({ rider, meters }: Ride) {
       const mail = { text: `${rider} rode ${meters} m` };
-      if (mistake === 'sends past the outbox') await this.template.send('mails', mail);
+      if (mistake === 'sends past the outbox') await this.database.outside(() => this.template.send('mails', mail));
       else await this.outbox.add(this.wallets.manager, 'mails', mail);
     }
   }
