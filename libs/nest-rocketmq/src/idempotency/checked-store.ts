@@ -4,6 +4,7 @@ import { StoreConfigurationError } from '../common/errors.js';
 import type { BatchStore, BatchWork, ClaimOptions, KeyState } from './batch-store.js';
 import { contentOf } from './fingerprint.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from './idempotency-store.js';
+import { assertCopy } from './suspect-keys.js';
 
 const REMEMBERED_MAX = 10_000;
 const TURN_PAUSE_MS = 100;
@@ -76,7 +77,8 @@ export class CheckedStore implements IdempotencyStore {
     const { fingerprint, ...plain } = entry;
     if (fingerprint !== undefined) {
       const stored = await (this.store.fingerprintOf ? this.store.fingerprintOf(entry) : this.recall(entry)?.fingerprint);
-      if (stored === undefined) this.warn('noFingerprint', entry);
+      if (entry.isSuspect === true) assertCopy(entry, stored);
+      else if (stored === undefined) this.warn('noFingerprint', entry);
       else if (contentOf(stored) !== contentOf(fingerprint)) {
         // The first message keeps the plain key, and each further one has its content in its key.
         const second = await this.run({ ...plain, key: `${contentOf(fingerprint)}/${entry.key}` }, work);

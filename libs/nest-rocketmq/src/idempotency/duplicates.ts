@@ -26,13 +26,9 @@ const DOUBTS = {
     'The key function receives the payload before any pipe has run',
   otherLabels:
     'its keys or properties differ from those of an earlier message with the same id and body. If they are different messages, make the key option tell them apart',
-  missingValue:
-    'the key seems to contain a missing value. The key function receives the payload before any pipe has run, and an old message may lack a field',
 };
 type Doubt = keyof typeof DOUBTS;
 
-/** What JavaScript makes of a missing field or of an object in a text. */
-const MISSING_VALUE = /^$|undefined|NaN|\bnull\b|\[object \w+\]|Invalid Date/;
 /** A listener remembers at least this many keys, and at most twice as many. */
 const REMEMBERED_MIN = 2500;
 
@@ -116,7 +112,7 @@ export class Duplicates {
     const seen = this.recent.get(placeOf(entry)) ?? this.earlier.get(placeOf(entry));
     if (seen === undefined) {
       this.remember(entry, message);
-      return MISSING_VALUE.test(entry.key) ? 'missingValue' : undefined;
+      return undefined;
     }
     if ([properties.get(CAUSE_ID), properties.get(ROOT_ID)].includes(seen.messageId)) return 'followUp';
     const { messageId, destination, body, labels } = seenOf(message);

@@ -1,4 +1,4 @@
-import { RocketMQConnection } from '../../../src/index.js';
+import { RocketMQConnection, RocketMQDeadLetters } from '../../../src/index.js';
 import { SqlIdempotencyStore } from '../../../src/sql/second-database/index.js';
 import { Destinations } from '../../../src/outbox/destinations.js';
 import { OutboxTable } from '../../../src/sql/tables/outbox-table.js';
@@ -22,6 +22,23 @@ export function sqlBackend(world: World): void {
       const table = new OutboxTable(new TransactionRunner(world.library.adapter), 'rocketmq_outbox');
       const due = await table.withLease((lease) => dueMessages(lease, scope));
       expect(due?.map(({ body }) => String(body))).toEqual(['2']);
+    });
+
+    it('skips the replay of a message whose key has an optional part, but not another message with that key', async () => {
+      const service = await world.start();
+      const { app, template } = service;
+      const handled: number[] = [];
+      let stamp = 0;
+      await template.send(world.topic, 1);
+      await service.listen(world.nextTopic, (value) => void handled.push(value), { idempotent: { key: () => 'order-7-undefined' } });
+      for (const revision of [0, 1]) {
+        const options = { group: `${world.topic}-${revision}`, idempotent: { keyGroup: world.topic, revision } };
+        await service.listen(world.topic, () => template.send(world.nextTopic, (stamp += 1)), options);
+        await world.testing.drain();
+      }
+      await template.send(world.nextTopic, 9).then(() => world.testing.drain());
+      const { letters } = await app.get(RocketMQDeadLetters).peek(world.nextTopic);
+      expect([stamp, handled, letters.map(({ payload }) => payload)]).toEqual([2, [1], [9]]);
     });
 
     it('warns that a SqlIdempotencyStore has no outbox', async () => {
