@@ -39,7 +39,8 @@ export function startOurLoad(nameServer, options = {}, clone = root) {
   );
 }
 
-async function commanded(load) {
+/** Sends lines to a launched program, which responds to each with a line of JSON, and with one more when it is ready. */
+export async function commanded(load) {
   const waiting = [];
   createInterface({ input: load.child.stdout }).on('line', (line) => {
     if (line.startsWith('{')) waiting.shift()?.resolve(JSON.parse(line));
