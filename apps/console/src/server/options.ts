@@ -5,6 +5,8 @@ import { z } from 'zod';
 import type { MountedOutbox } from './mounted-outbox.js';
 import { webFolder } from './web-folder.cjs';
 
+const SILENT: Logger = { log: () => undefined };
+
 export interface ConsoleOptions {
   /** How to reach the cluster. With `credentials`, the viewers of a guarded console act as that user and do not log in. */
   readonly connection: ClientOptions;
@@ -49,13 +51,13 @@ export function resolveOptions(options: HandlerOptions): ConsoleSettings {
   }
   return {
     // The lists of a cluster have full names, which a namespace would prefix a second time.
-    connection: { ...options.connection, namespace: '' },
+    connection: { logger: SILENT, ...options.connection, namespace: '' },
     guarded: switchOption('guarded', options.guarded, false),
     readOnly: switchOption('readOnly', options.readOnly, false),
     allowedHosts,
     outboxes: options.outboxes ?? (() => []),
     webRoot: options.webRoot ?? webFolder(),
-    logger: options.logger ?? { log: () => undefined },
+    logger: options.logger ?? SILENT,
     clock: options.clock ?? new SystemClock(),
   };
 }

@@ -77,6 +77,7 @@ export async function pulledPayload<T>(
   codec: Codec,
   { roundedNumbers }: RocketMQConnection,
 ): Promise<PulledPayload<T>> {
+  if (message.undecodable !== undefined) return { payload: undefined, undecodable: message.undecodable, message };
   try {
     return { payload: roundedNumbers.check(await codec.decode(message.body, message), message) as T, undecodable: undefined, message };
   } catch (error) {

@@ -162,6 +162,8 @@ export interface ReceivedMessage extends ArrivedMessage {
   /** Number of failed deliveries. Of a dead letter: the failures that made it one. */
   readonly reconsumeTimes: number;
   readonly transactionId: string | undefined;
+  /** Set by a lite pull consumer if the body cannot be decompressed. `body` then has the stored bytes. */
+  readonly undecodable?: Error;
 }
 
 /** Describes a listener call. */

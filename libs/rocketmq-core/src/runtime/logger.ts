@@ -7,4 +7,11 @@ export interface Logger {
   readonly lostLines?: { readonly count: number; add(count: number): void } | undefined;
 }
 
+/** Writes only errors. Unlike `process.stderr.write`, the console ignores a stream that has been closed. */
+export const stderrLogger: Logger = {
+  log: (level, message, fields) => {
+    if (level === 'error') console.error('RocketMQ: %s %j', message, fields ?? {});
+  },
+};
+
 export const silentLogger: Logger = { log: () => undefined };

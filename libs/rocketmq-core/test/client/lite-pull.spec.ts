@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ClientInstance, LitePullConsumer, LitePullConsumerOptions, MessageQueue, Producer } from '../../src/client/index.js';
+import { SendMessage } from '../../src/protocol/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Cluster } from './cluster.js';
 
@@ -73,6 +74,19 @@ describe('lite pull consumer', () => {
     await send(1, { from: 99 });
     const second = await subscriber();
     expect(await poll(second, 1)).toEqual(['0-99']);
+  });
+
+  it('returns a body that cannot be decompressed as undecodable, and continues', async () => {
+    const sender = { producerGroup: 'P', defaultTopic: 'TBW102', defaultTopicQueueNums: 1, flag: 0, bornTimestamp: 0 };
+    const compressed = { ...sender, topic: 'T', queueId: 0, sysFlag: 1, properties: '' };
+    await client['remoting'].invoke(cluster.broker().address, SendMessage, compressed, { body: Buffer.from('no zlib'), timeoutMs: 10_000 });
+    await send(1);
+    const one = await reader([queue(0)], { pullBatchSize: 1 });
+    const messages = [...(await one.poll(10_000)), ...(await one.poll(10_000))];
+    expect(messages.map((message) => [bodyOf(message), message.undecodable?.name])).toEqual([
+      ['no zlib', 'ProtocolViolation'],
+      ['0-0', undefined],
+    ]);
   });
 
   it('gives what was not confirmed again', async () => {

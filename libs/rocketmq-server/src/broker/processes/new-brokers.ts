@@ -102,6 +102,8 @@ export class NewBrokers {
       credentials: innerCredentials(first),
       tls: outgoingTlsOptions(first, files) ?? false,
       env: {},
+      // The failures of its calls are logged below, in the format of the broker's log.
+      logger: { log: () => undefined },
     });
     try {
       for (const broker of this.marked()) await this.add(broker, client);

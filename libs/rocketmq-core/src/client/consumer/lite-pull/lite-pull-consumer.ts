@@ -95,7 +95,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
       logger,
     });
     this.commits = new LitePullCommits({ settings, offsets, queues: () => this.queues.all, clock });
-    this.reader = new LitePullReader({ group, commits: this.commits, progress: () => this.queues.progress(), clock, logger, trace });
+    this.reader = new LitePullReader({ group, commits: this.commits, progress: () => this.queues.progress(), clock, trace });
     this.rebalancing = this.createRebalancing();
   }
 

@@ -1,8 +1,8 @@
-import { isOperationFailed, messageOf, OperationFailed } from '../../../base/index.js';
-import type { Clock, Logger } from '../../../runtime/index.js';
-import { queueText } from '../../message-queues.js';
+import { isOperationFailed, isProtocolViolation, OperationFailed } from '../../../base/index.js';
+import type { MessageQueue } from '../../../protocol/index.js';
+import type { Clock } from '../../../runtime/index.js';
 import type { ReceivedMessage } from '../../message-types.js';
-import { messageIdOf, receivedMessage } from '../../received-message.js';
+import { receivedMessage, storedMessage } from '../../received-message.js';
 import type { TraceSource } from '../../tracer.js';
 import type { AssignedQueue, WaitingMessage } from './assigned-queue.js';
 import type { LitePullCommits } from './commits.js';
@@ -14,7 +14,6 @@ export interface LitePullReaderParts {
   /** The caller has received messages: another pull may have room. */
   readonly progress: () => void;
   readonly clock: Clock;
-  readonly logger: Logger;
   readonly trace?: TraceSource;
 }
 
@@ -75,25 +74,21 @@ export class LitePullReader {
       const leftMs = Math.max(0, deadlineMs - clock.monotonic());
       const waitMs = Math.min(leftMs, commits.markConsumed());
       const assigned = await this.readyQueues.next({ ...limits, timeoutMs: waitMs === Infinity ? undefined : waitMs });
-      const messages = assigned === undefined ? [] : this.readable(assigned, assigned.take(countMax));
+      const messages = assigned === undefined ? [] : assigned.take(countMax).map((one) => polled(one, assigned.queue));
       if (assigned !== undefined) this.parts.progress();
       if (messages.length > 0) this.parts.trace?.()?.polled(this.parts.group, messages);
       if (messages.length > 0 || this.closed || leftMs === 0) return messages;
-      // Nothing to return yet: a commit is due, the queue was given up or a seek has emptied it meanwhile, or none of the messages can be read.
+      // Nothing to return yet: a commit is due, or the queue was given up or a seek has emptied it meanwhile.
     }
   }
+}
 
-  /** Skips messages that cannot be read: they would block the queue for ever. */
-  private readable({ queue }: AssignedQueue, taken: readonly WaitingMessage[]): ReceivedMessage[] {
-    const readable: ReceivedMessage[] = [];
-    for (const { message, bounds } of taken) {
-      try {
-        readable.push(receivedMessage({ message, bounds, localFailures: 0 }, queue));
-      } catch (error) {
-        const about = { group: this.parts.group, queue: queueText(queue), messageId: messageIdOf(message) };
-        this.parts.logger.log('error', 'skipped a message that could not be decoded', { ...about, error: messageOf(error) });
-      }
-    }
-    return readable;
+/** A message whose body cannot be decompressed is returned too. Throwing would block its queue, and skipping it would lose it. */
+function polled({ message, bounds }: WaitingMessage, queue: MessageQueue): ReceivedMessage {
+  try {
+    return receivedMessage({ message, bounds, localFailures: 0 }, queue);
+  } catch (error) {
+    if (!isProtocolViolation(error)) throw error;
+    return Object.assign(storedMessage(message, queue), { undecodable: error });
   }
 }

@@ -151,7 +151,7 @@ function dropped({ settings, logger }: ConsumptionParts, { message, queue }: Pic
   const about = { group: settings.group, messageId: messageIdOf(message) };
   const { onDropped } = settings;
   if (onDropped === undefined) {
-    logger.log('warn', 'a broadcast message failed and was dropped', about);
+    logger.log('error', 'a broadcast message failed and was dropped', about);
     return true;
   }
   try {
