@@ -2,7 +2,6 @@
 import 'reflect-metadata';
 import { randomUUID } from 'node:crypto';
 import { jest } from '@jest/globals';
-import { Logger } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
 import { type ClientInstance, type ConsumeResult, movePileUp, type OutgoingMessage, type PushConsumerOptions } from 'rocketmq-core/client';
 import { eventually, type FakeClock } from 'rocketmq-core/internal/testing';
@@ -115,7 +114,15 @@ const until = (holds: () => boolean | Promise<boolean>) => eventually(String(hol
 const send = async (more: Partial<OutgoingMessage> = {}) => (await connection.producer()).send({ topic: name, body: 'order', ...more });
 const subscription = () => ({ group: name, subscriptions: new Map([[name, '*']]), consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' }) as const;
 
-async function relay({ rows = 1, key = '', attributes = {}, through = connection, isCustomStore = false, customSend = '' } = {}) {
+async function relay({
+  rows = 1,
+  key = '',
+  attributes = {},
+  through = connection,
+  isCustomStore = false,
+  customSend = '',
+  hasEnded = (_: { readonly dueMs: number }): boolean => false,
+} = {}) {
   const { clock } = through;
   const table = new SimulatedTable(clock as FakeClock);
   for (let row = 0; row < rows; row += 1)
@@ -133,7 +140,8 @@ async function relay({ rows = 1, key = '', attributes = {}, through = connection
   });
   stops.unshift(() => running.stop());
   running.start();
-  await until(() => table.rows.size === 0);
+  await until(() => [...table.rows.values()].every(hasEnded));
+  return table;
 }
 
 async function consume(result: ConsumeResult, options: Pick<PushConsumerOptions, 'orderly'> = {}): Promise<void> {
@@ -322,10 +330,14 @@ describe('custom code in a relay', () => {
     expect(passes).toBe(expected);
   });
 
-  it('warns once about an interceptor that drops messages', async () => {
-    const warn = jest.spyOn(Logger.prototype, 'warn').mockImplementation(() => undefined);
-    await relay({ rows: 2, through: connect([() => Promise.resolve()]) });
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('without calling next')]]);
+  it.each([undefined, null, 'skipped'])('marks the row as failed if an interceptor returns %s without calling next', async (returned) => {
+    const table = await relay({ through: connect([() => Promise.resolve(returned)]), hasEnded: ({ dueMs }) => dueMs === Infinity });
+    expect(table.rows.size).toBe(1);
+  });
+
+  it('deletes the row if an interceptor reports a success without calling next', async () => {
+    const table = await relay({ through: connect([() => Promise.resolve({ status: 'SEND_OK' })]) });
+    expect(table.rows.size).toBe(0);
   });
 });
 

@@ -1,7 +1,6 @@
-import type { OutgoingMessage, Producer, SendResult } from 'rocketmq-core/client';
+import { InvalidInput, type OutgoingMessage, type Producer, type SendResult } from 'rocketmq-core/client';
 import { SystemClock, within } from 'rocketmq-core/internal/runtime';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import { distinctWarnings } from '../listener/listener-warnings.js';
 import { checksumOf, STABLE_ID } from '../listener/message-ids.js';
 import { propertiesOf } from '../telemetry/send-attributes.js';
 import { RELAY_IDLE_SECONDS } from './outbox-store.js';
@@ -37,11 +36,17 @@ async function confirmation(attempts: readonly Attempt[], topic: string, returne
   await Promise.any(decisive).catch(() => decisive.at(-1));
 }
 
+/** The relay deletes a row that was not sent only if the interceptor says so. With this error, the row stays as a failed one. */
+function assertTakenOver(returned: unknown): void {
+  if ((returned as Partial<SendResult> | null | undefined)?.status === 'SEND_OK') return;
+  const remedy = "call next, or return { status: 'SEND_OK' } to discard the message";
+  throw new InvalidInput('sendInterceptors', `a send interceptor returned without sending the message: ${remedy}`);
+}
+
 /** Sends the messages of a relay through the producer and the interceptors of a connection. */
 export class ConnectionTransport implements RelayTransport {
   /** Tests move the clock of the connection ahead, while the database keeps real time. */
   private readonly realClock = new SystemClock();
-  private readonly warnOnce = distinctWarnings('OutboxRelay');
   private producer: Producer | undefined;
 
   constructor(
@@ -98,10 +103,7 @@ export class ConnectionTransport implements RelayTransport {
       attempts.push(attempt);
       return attempt.sent;
     });
-    if (attempts.length === 0)
-      this.warnOnce(
-        `a send interceptor returned without calling next, so an outbox message for ${message.topic} was dropped. To keep such messages, throw an error`,
-      );
+    if (attempts.length === 0) assertTakenOver(returned);
     else await confirmation(attempts, message.topic, returned);
     this.progress.sent += 1;
   }
