@@ -1,8 +1,10 @@
+import { jest } from '@jest/globals';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { listener, orderlyListener } from '../schematics/listener.js';
 import { transactionListener } from '../schematics/transaction-listener.js';
 import type { Tree } from '../schematics/tree.js';
+import { OrderSignedTransactionStore } from './generated/order-signed.transaction-store.js';
 
 const here = import.meta.dirname;
 
@@ -25,6 +27,15 @@ function project(files: Record<string, string>): Tree & { readonly files: Map<st
 const esm = { 'package.json': '{ "type": "module" }' };
 
 describe('the schematics', () => {
+  it('generates a transaction store that refuses to start outside tests', () => {
+    const replaced = jest.replaceProperty(process, 'env', { ...process.env, NODE_ENV: 'production' });
+    try {
+      expect(() => new OrderSignedTransactionStore()).toThrow('keeps its results in memory');
+    } finally {
+      replaced.restore();
+    }
+  });
+
   // The generated files are in test/generated, where they are compiled, linted and run like any spec.
   it.each([
     ['listener', listener({ name: 'orderPlaced', sourceRoot: '', flat: true })],
