@@ -194,6 +194,10 @@ describe('a value that JSON would lose', () => {
   });
   const lastFailure = () => connection.unwrap().failedSends.problems.at(-1)?.reason ?? '';
 
+  it('fails the transaction of a send that nobody awaits', async () => {
+    await expect(transaction(() => Promise.resolve(void template.send('users', payload)))).rejects.toThrow(text);
+  });
+
   it('is not confused with values that JSON keeps', async () => {
     const tags = Object.assign(new Set([1]), { toJSON: () => [1] });
     const hidden = Object.defineProperty({}, 'cache', { value: new Set([1]) });
