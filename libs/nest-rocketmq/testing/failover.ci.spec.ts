@@ -45,7 +45,13 @@ describe('RocketMQTesting with replicas', () => {
   afterEach(() => Promise.all(ends.splice(0).map((end) => end())));
 
   it('keeps order, timers, transactions, retries and dead letters going when masters are taken away', async () => {
-    const imports = [RocketMQTestingModule.forRoot({ replicas: 3, topics: ['steps', 'poison', 'payments', 'reminders'] })];
+    const imports = [
+      RocketMQTestingModule.forRoot({
+        replicas: 3,
+        topics: ['steps', 'poison', 'payments', 'reminders'],
+        options: { producer: { group: 'shop' } },
+      }),
+    ];
     const app = await Test.createTestingModule({ imports, providers: [Shop, Payments] }).compile();
     app.useLogger(false);
     ends.push(() => app.close());
