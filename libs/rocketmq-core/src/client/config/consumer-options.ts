@@ -176,7 +176,8 @@ export function startSettings({ consumeFromWhere, consumeTimestamp, messageModel
       'consumeTimestamp',
       `consumeTimestamp is ${consumeTimestamp}, but must be a number of milliseconds since the epoch`,
     );
-  return { consumeFromWhere: choiceOption('consumeFromWhere', valueOr(consumeFromWhere, byDefault), places), consumeTimestamp };
+  const place = valueOr(consumeFromWhere, byDefault) as ConsumeFromWhere;
+  return { consumeFromWhere: choiceOption('consumeFromWhere', place, places), consumeTimestamp };
 }
 
 function pullSettings(options: PushConsumerOptions) {
