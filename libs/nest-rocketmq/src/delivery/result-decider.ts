@@ -76,11 +76,12 @@ export class ResultDecider {
     if (result.kind === 'threw') return messages.map((message) => this.thrownResult(context, message, result));
     try {
       const outcomes = batchOutcomes(result.verdict, messages.length);
-      if (!isOutcome(result.verdict)) this.apparentFailures.checkValue(context.callState.methodValue ?? result.verdict, false);
+      const { outcome, methodValue } = context.callState;
+      if (!isOutcome(result.verdict)) this.apparentFailures.checkValue(outcome ?? methodValue ?? result.verdict, false);
       if (isStopped(context) || isOutcome(result.verdict) || outcomes.some(({ kind }) => kind !== 'ack'))
-        return outcomes.map((outcome, at) => this.outcomeResult(outcome, context, messages[at] as ReceivedMessage));
+        return outcomes.map((one, at) => this.outcomeResult(one, context, messages[at] as ReceivedMessage));
       this.logDoubtfulSuccess(context, result);
-      return outcomes.map((outcome) => young({ outcome, end: 'returned', fate: 'consumed' }));
+      return outcomes.map((one) => young({ outcome: one, end: 'returned', fate: 'consumed' }));
     } catch (error) {
       return this.ofBatch(context, resultOf(context.callState, { error }));
     }

@@ -4,7 +4,7 @@ import { isObservable } from 'rxjs';
 import { errorText } from '../common/errors.js';
 import { isPromise } from 'rocketmq-core/internal/base';
 import type { ListenerSettings } from './listener-options.js';
-import { isOutcome, isRefusal } from './outcome.js';
+import { isRefusal } from './outcome.js';
 
 /** An error from another realm, as under Jest, is not an instance of Error. */
 const isError = (value: unknown): boolean => value instanceof Error || types.isNativeError(value);
@@ -17,22 +17,11 @@ const isPending = (value: unknown): boolean => isPromise(value) || isObservable(
 /** Recognizes a `Retry` or `Reject` among the results of `Promise.allSettled`. */
 const wrapsRefusal = (value: unknown): boolean => typeof value === 'object' && value !== null && 'value' in value && isRefusal(value.value);
 
-/** The results with which listeners of Apache's clients ask for a redelivery. */
-const RETRY_STATUSES: readonly unknown[] = ['RECONSUME_LATER', 'SUSPEND_CURRENT_QUEUE_A_MOMENT'];
-const OUTCOME_FIELDS = ['kind', 'delayMs', 'delayLevel', 'reason'];
-
-/** Recognizes what a listener of the client returns for a failure, and a refusal that has lost its brand in a copy. */
-function foreignRefusal(value: unknown): string | undefined {
-  if (RETRY_STATUSES.includes(value)) return `'${String(value)}'`;
-  if (typeof value !== 'object' || value === null || isOutcome(value)) return undefined;
-  // A getter could throw, or load a lazy relation.
-  const field = (name: string): unknown => Object.getOwnPropertyDescriptor(value, name)?.value;
-  const flag = ['retry', 'deadLetter'].find((name) => field(name) === true);
-  if (flag !== undefined) return `{ ${flag}: true }`;
-  if (typeof field('ackIndex') === 'number') return '{ ackIndex }';
-  const isCopy =
-    (field('kind') === 'retry' || field('kind') === 'reject') && Object.keys(value).every((key) => OUTCOME_FIELDS.includes(key));
-  return isCopy ? 'a copy of Retry or Reject' : undefined;
+/** Recognizes a flag of the client's results among other fields. It calls no getter, which could throw or load a lazy relation. */
+function failureFlag(value: unknown): string | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  const flag = ['retry', 'deadLetter'].find((name) => Object.getOwnPropertyDescriptor(value, name)?.value === true);
+  return flag && `an object with ${flag}: true and other fields`;
 }
 
 /**
@@ -46,8 +35,8 @@ function apparentFailure(value: unknown, isReply: boolean, isBatch: boolean): st
   if (items.some((one) => wrapsRefusal(one) || (!isBatch && isRefusal(one)))) return 'Retry or Reject inside another value';
   if (isReply) return undefined;
   if (value === false) return 'false';
-  const foreign = foreignRefusal(value) ?? (isBatch ? items.map(foreignRefusal).find(Boolean) : undefined);
-  if (foreign !== undefined) return foreign;
+  const flagged = failureFlag(value) ?? (isBatch ? items.map(failureFlag).find(Boolean) : undefined);
+  if (flagged !== undefined) return flagged;
   const hasFailure = items.some((one) => one === false || isError(one) || isRejection(one));
   return hasFailure ? 'an array that contains an error or false' : undefined;
 }

@@ -6,6 +6,8 @@ import { decideFailure, type FailedDelivery, outageIn, type RetryPolicy } from '
 class Busy extends Error {}
 class VeryBusy extends Busy {}
 
+const withCode = (code: string) => Object.assign(new Error('x'), { code });
+
 const failed = (parts: Partial<FailedDelivery> = {}): FailedDelivery => ({
   error: new Error('bad'),
   end: 'threw' as const,
@@ -35,6 +37,13 @@ describe('decideFailure', () => {
     ['a class above it', { rejectOn: [Busy] }, new VeryBusy('x'), Reject('x')],
     ['the name of a class', { ackOn: ['Busy'] }, new VeryBusy('x'), Ack],
     ['the name of the error', { ackOn: ['AbortError'] }, Object.assign(new Error('x'), { name: 'AbortError' }), Ack],
+    ['a code', { ackOn: ['23505'] }, Object.assign(new Error('x'), { code: 23505 }), Ack],
+    ['a code that no retry fixes', { rejectOn: ['ENOENT'] }, withCode('ENOENT'), Reject('x')],
+    ['a code that may be repeated', { retryOn: ['ECONNRESET'] }, withCode('ECONNRESET'), Retry()],
+    ['the code of a cause', { retryOn: ['ECONNRESET'] }, new TypeError('fetch failed', { cause: withCode('ECONNRESET') }), Retry()],
+    ['another code', { ackOn: ['ENOENT'] }, withCode('ECONNRESET'), Retry()],
+    ['the code of only one of several errors', { ackOn: ['ENOENT'] }, new AggregateError([withCode('ENOENT'), new Busy()]), Retry()],
+    ['the class of a cause', { ackOn: [Busy, 'Busy'] }, new Error('x', { cause: new Busy() }), Retry()],
     ['none of its classes', { rejectOn: [Busy] }, new Error('x'), Retry()],
     ['a class that may be repeated', { retryOn: [Busy] }, new Busy('x'), Retry()],
     ['none of those that may be repeated', { retryOn: [Busy] }, new Error('x'), Reject('x')],

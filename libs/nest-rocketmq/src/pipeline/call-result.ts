@@ -4,7 +4,7 @@ import { inspect } from 'node:util';
 import { young } from 'rocketmq-core/internal/base';
 import { DecodeError, HandlerTimeoutError } from '../common/errors.js';
 import type { CallRecord } from '../listener/call-state.js';
-import { withClonesRestored } from '../listener/cloned-refusal.js';
+import { withForeignRefusals } from '../listener/foreign-refusal.js';
 import type { DeliveryEnd } from '../listener/outcome-table.js';
 import { Ack, exceptionOf, isOutcome, isRefusal, isThrownRefusal, outcomeIn, withOutcomes, type Outcome } from '../listener/outcome.js';
 
@@ -31,7 +31,7 @@ export function resultOf(record: CallRecord, ending: { readonly error: unknown }
 export function resultOf(record: CallRecord, ending: { readonly value: unknown } | { readonly error: unknown }): CallResult {
   if ('error' in ending) return { kind: 'threw', ...failureOf(record, ending.error) };
   const value = outcomeIn(ending.value) ?? ending.value;
-  const verdict = verdictOf(record, withOutcomes(value));
+  const verdict = withForeignRefusals(verdictOf(record, withOutcomes(value)), record);
   return record.hasFailed
     ? { kind: 'recovered', value, verdict, ...failureOf(record, undefined) }
     : young({ kind: 'returned', value, verdict });
@@ -45,7 +45,7 @@ function verdictOf({ outcome, refusals, caught, payloads }: CallRecord, last: un
     if (isRefusal(one)) verdict = one;
     else if (payloads !== undefined && Array.isArray(one)) verdict = withAddedRefusals(verdict, one);
   }
-  return verdict ?? withClonesRestored(last);
+  return verdict ?? last;
 }
 
 /** A list for a batch may add failures, but cannot remove any. One that only filters or reorders the earlier outcomes changes nothing. */

@@ -3,7 +3,7 @@ import { Inject, Optional, UseInterceptors, type NestInterceptor } from '@nestjs
 import { ModulesContainer } from '@nestjs/core';
 import { finalize, tap, type Observable } from 'rxjs';
 import type { CallState } from '../listener/call-state.js';
-import { withClonesRestored } from '../listener/cloned-refusal.js';
+import { withForeignRefusals } from '../listener/foreign-refusal.js';
 import { isOutcome, outcomeIn } from '../listener/outcome.js';
 import { isRocketMQContext } from '../listener/rocketmq.context.js';
 import { currentDelivery, inDelivery } from '../listener/delivery-scope.js';
@@ -34,7 +34,7 @@ class MethodObserver {
     const { state } = this;
     this.complete();
     state.methodValue = value;
-    const outcome = outcomeIn(value) ?? withClonesRestored(value);
+    const outcome = outcomeIn(value) ?? withForeignRefusals(value, state);
     if (isOutcome(outcome) || Array.isArray(outcome)) state.outcome = outcome;
     noteRefusal(state, value);
     // After an interceptor has repeated the method successfully, the delivery must fail with a rollback, or the message would be lost.

@@ -1,0 +1,43 @@
+// A method can refuse a message in a form that is no outcome: as a listener of the client or of Java does, or with a `Retry` or `Reject` that has
+// lost its brand in a worker thread, in `@TransformInstanceToPlain()` or in JSON. Taking that for an ordinary result would acknowledge the message.
+import type { CallRecord } from './call-state.js';
+import { Ack, CLONE_MARK, isOutcome, Reject, Retry, type Outcome, type RetryOptions } from './outcome.js';
+
+type Fields = RetryOptions & { readonly reason?: string } & Readonly<Record<string, unknown>>;
+
+const JAVA_RETRIES: readonly unknown[] = ['RECONSUME_LATER', 'SUSPEND_CURRENT_QUEUE_A_MOMENT'];
+const MARKS = ['kind', 'retry', 'deadLetter', 'ackIndex'];
+const FIELDS = [...MARKS, 'delayMs', 'delayLevel', 'reason'];
+
+const isRecord = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !isOutcome(value);
+
+const isClone = (value: unknown): value is Fields => isRecord(value) && CLONE_MARK in value && value[CLONE_MARK] === undefined;
+
+/** A record with any other field is the application's data, such as a saved job whose column `retry` is true. */
+const hasFormOfResult = (value: unknown): value is Fields =>
+  isRecord(value) && MARKS.some((mark) => Object.hasOwn(value, mark)) && Object.keys(value).every((key) => FIELDS.includes(key));
+
+const retryOf = ({ delayMs, delayLevel }: Fields): Outcome =>
+  Retry({ ...(delayMs !== undefined && { delayMs }), ...(delayLevel !== undefined && { delayLevel }) });
+
+function refusalIn(value: unknown, isReply: boolean): Outcome | undefined {
+  if (!isReply && JAVA_RETRIES.includes(value)) return Retry();
+  if (!isClone(value) && (isReply || !hasFormOfResult(value))) return undefined;
+  if (value.kind === 'reject' || value.deadLetter === true) return Reject(value.reason);
+  return value.kind === 'retry' || value.retry === true || value.ackIndex === -1 ? retryOf(value) : undefined;
+}
+
+/**
+ * Turns such refusals into outcomes. The reply to a request may have any form, so there only a clone counts.
+ * @param result of a method, which for a batch may be a list
+ */
+export function withForeignRefusals(result: unknown, { response, payloads }: Pick<CallRecord, 'response' | 'payloads'>): unknown {
+  if (result === undefined) return result;
+  const refusal = refusalIn(result, response !== undefined);
+  if (refusal !== undefined || payloads === undefined) return refusal ?? result;
+  if (Array.isArray(result))
+    return result.some((one) => refusalIn(one, false)) ? result.map((one: unknown) => refusalIn(one, false) ?? one) : result;
+  if (!hasFormOfResult(result)) return result;
+  const { ackIndex } = result;
+  return typeof ackIndex === 'number' ? payloads.map((_, at) => (at <= ackIndex ? Ack : retryOf(result))) : result;
+}
