@@ -5,7 +5,7 @@ export { shardingKeyOf } from 'rocketmq-core/internal/protocol';
 export { SystemClock } from 'rocketmq-core/internal/runtime';
 export { setStartPosition } from './compat/hook-order.module.js';
 export { CONNECTION_OPTION_NAMES } from './connection/checked-options.js';
-export { runningTests, type Origin } from './connection/test-guard.js';
+export { runningTests } from './connection/test-guard.js';
 export { parseDestination } from './sending/destination.js';
 export { mapPattern } from './sending/pattern.js';
 export { instancesOf } from './consumers/application-modules.js';

@@ -3,8 +3,7 @@ import { ModulesContainer } from '@nestjs/core';
 import { types } from 'node:util';
 import { filter, firstValueFrom, of, timeout } from 'rxjs';
 import { connectionToken, RocketMQClient, RocketMQConnection, RocketMQServer, type RocketMQConnectionOptions } from '../src/index.js';
-import { ClientInstance, instancesOf, InvalidInput, setStartPosition } from '../src/instrumentation.js';
-import { ConnectionOwner } from './connection-owner.js';
+import { ClientInstance, InvalidInput, runningTests, setStartPosition } from '../src/instrumentation.js';
 import type { RocketMQTesting } from './rocketmq-testing.js';
 import { confinedTo, mergeOptions, onTestBroker } from './test-options.js';
 
@@ -43,32 +42,29 @@ export const moduleConnections = (modules: ModulesContainer): RocketMQConnection
 
 /** Moves the connections of one application to the test broker. */
 export class ApplicationOverride {
-  readonly owner = new ConnectionOwner(
-    (holder) => this.holds(holder),
-    (stack) => this.isOnStack(stack),
-  );
   private readonly clients = new Set<RocketMQClient>();
 
   constructor(
     private readonly modules: ModulesContainer,
     readonly broker: Promise<RocketMQTesting>,
     private readonly choices: Choices,
-    scannedMs: number,
   ) {
-    this.owner.beginPhase(scannedMs);
+    runningTests().applications.add(this);
     // A test may use a client without calling `init`, so each provider is searched as soon as Nest has created it.
-    const searches = wrappersOf(modules).map(async (wrapper) => {
+    for (const wrapper of wrappersOf(modules)) {
       this.moveClientsOf(wrapper.instance);
-      await wrapper.settlementSignal?.asPromise();
-      this.moveClientsOf(wrapper.instance);
-    });
-    void Promise.all(searches).then(() => this.owner.endPhase());
-    broker.catch(() => this.owner.release());
+      void Promise.resolve(wrapper.settlementSignal?.asPromise()).then(() => this.moveClientsOf(wrapper.instance));
+    }
+    broker.catch(() => this.release());
+  }
+
+  /** Lets new connections of this process reach other clusters again. */
+  release(): void {
+    runningTests().applications.delete(this);
   }
 
   async optionsFor(own: RocketMQConnectionOptions, name = ''): Promise<RocketMQConnectionOptions> {
     const { connections = {}, options } = this.choices;
-    this.owner.avoid(own);
     const testing = new Map(Object.entries(connections)).get(name) ?? (await this.broker);
     return mergeOptions(onTestBroker(testing, own), confinedTo(testing, options));
   }
@@ -101,27 +97,8 @@ export class ApplicationOverride {
   }
 
   async close(): Promise<void> {
-    this.owner.release();
+    this.release();
     await Promise.all([...this.clients, ...moduleConnections(this.modules)].map((one) => one.close()));
-  }
-
-  private holds(holder: object): boolean {
-    const held: unknown[] = wrappersOf(this.modules).flatMap(({ instance }) => withFields(instance));
-    // Recent releases of Nest replay the transports of the connected microservices.
-    (this.modules as Partial<ModulesContainer>)
-      .getRpcTargetRegistry?.()
-      .subscribe((server) => held.push(server))
-      .unsubscribe();
-    return held.some((value) => value === holder || (value instanceof RocketMQServer && value.planSources.connection === holder));
-  }
-
-  /** Returns whether a stack trace shows one of the application's classes, or a transport that Nest is too old to list. */
-  private isOnStack(stack: string): boolean {
-    if (!('getRpcTargetRegistry' in this.modules) && stack.includes('.standalone (')) return true;
-    const callers = new Set(
-      [...stack.matchAll(/ at (?:async |new )?(?!RocketMQ(?:Client|Connection|Server)\b)(\w+)/g)].map(([, name]) => name),
-    );
-    return wrappersOf(this.modules).some(({ metatype, isNotMetatype }) => !isNotMetatype && callers.has(metatype?.name));
   }
 
   private moveClientsOf(instance: unknown): void {
@@ -142,7 +119,6 @@ export class BackgroundStartModule implements OnApplicationBootstrap {
   }
 
   async onApplicationBootstrap(): Promise<void> {
-    for (const { owner } of instancesOf(this.modules, ApplicationOverride)) owner.endPhase();
     const starts = moduleConnections(this.modules).map(({ status }) =>
       status.changes.pipe(
         filter((state) => state !== 'connecting'),

@@ -12,8 +12,6 @@ type StartHook = (typeof START_HOOKS)[number];
  */
 @Injectable()
 export class FailedStart implements OnModuleInit {
-  /** Called before the first hook of the application. */
-  beforeHooks = (): void => undefined;
   private readonly cleanups: (() => Promise<void>)[] = [];
   private cleaned: Promise<void> | undefined;
   private areCreated = false;
@@ -40,7 +38,6 @@ export class FailedStart implements OnModuleInit {
 
   onModuleInit(): void {
     this.areCreated = true;
-    this.beforeHooks();
     const instances = this.wrappers().flatMap((wrapper): unknown[] =>
       wrapper.isTransient ? wrapper.getStaticTransientInstances().map((host): unknown => host?.instance) : [wrapper.instance],
     );

@@ -1,5 +1,4 @@
 // A connection that an application creates itself knows nothing of Nest's container, so the testing module reaches it through `globalThis`.
-import { Logger } from '@nestjs/common';
 import { performance } from 'node:perf_hooks';
 import type { ClientInstance } from 'rocketmq-core/client';
 
@@ -17,20 +16,21 @@ interface TestBroker {
 
 interface RunningTests {
   readonly brokers: Set<TestBroker>;
-  readonly applications: Set<{ owns(origin: Origin, address: string): boolean }>;
+  /** The open applications that `RocketMQTestingModule.override` has moved to a test broker. */
+  readonly applications: Set<object>;
 }
 
 const KEY = Symbol.for('nest-rocketmq.running-tests');
 
 export const runningTests = (): RunningTests =>
-  ((globalThis as { [KEY]?: RunningTests })[KEY] ??= Object.seal({ brokers: new Set<never>(), applications: new Set<never>() }));
+  ((globalThis as { [KEY]?: RunningTests })[KEY] ??= Object.seal({ brokers: new Set<never>(), applications: new Set<object>() }));
 
 /** Decides whether a connection may use a name server. It allows everything unless a test is running. */
 export class TestGuard {
   /** Undefined for a connection of RocketMQModule, which has been moved or belongs to another application. */
   origin: Origin | undefined;
   /** Outlasts its application, because a connection that starts in the background keeps trying. */
-  private isOwned = false;
+  private isInTest = false;
 
   constructor(private readonly connection: { unwrap(): ClientInstance }) {
     this.origin = originOf(connection);
@@ -40,12 +40,10 @@ export class TestGuard {
     const { brokers, applications } = runningTests();
     const { origin, connection } = this;
     if ([...brokers].some((broker) => broker.admits(address, connection.unwrap())) || origin === undefined) return true;
-    this.isOwned ||= [...applications].some((application) => application.owns(origin, address));
-    if (!this.isOwned && applications.size === 0) return true;
+    this.isInTest ||= applications.size > 0;
+    if (!this.isInTest) return true;
     for (const broker of brokers) if (await broker.receives(lookUp)) return true;
-    // The test itself may have opened the connection on purpose. Nest's logger for tests prints only errors.
-    if (!this.isOwned) new Logger('RocketMQTestingModule').error(this.refusal(address));
-    return !this.isOwned;
+    return false;
   }
 
   refusal(address: string): string {

@@ -235,13 +235,20 @@ describe('a connection that the testing module has not moved', () => {
     await app.close();
   });
 
-  it('is only reported if the test has created it, before or after init()', async () => {
-    const [app, errors] = [await compile({ imports: [RocketMQModule.forRoot(production)] }), [] as unknown[]];
-    app.useLogger({ log: () => undefined, warn: () => undefined, error: (text: unknown) => errors.push(text) });
+  it('is refused if the test has created it, before or after init(), unless it leads to a test broker', async () => {
+    const app = await compile({ imports: [RocketMQModule.forRoot(production)] });
     const early = new RocketMQClient(production);
     await app.init();
-    for (const client of [early, new RocketMQClient(production), new RocketMQClient(configured)]) expect(await emit(client)).toBe('sent');
-    expect(errors).toEqual([expect.stringContaining(REFUSAL), expect.stringContaining(REFUSAL)]);
+    for (const client of [early, new RocketMQClient(production)]) expect(await emit(client)).toContain(REFUSAL);
+    expect(await emit(new RocketMQClient(configured))).toBe('sent');
+    await app.close();
+  });
+
+  it('keeps working if the test has connected it before the application was created', async () => {
+    const client = new RocketMQClient(production);
+    await lastValueFrom(client.emit('unmoved', 1));
+    const app = await (await compile({ imports: [RocketMQModule.forRoot(production)] })).init();
+    expect(await emit(client)).toBe('sent');
     await app.close();
   });
 });
