@@ -18,6 +18,7 @@ import {
 } from '../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from '../testing/index.js';
 import { Ledger, topics } from './recipes/changing-a-payload.js';
+import { EventFeed } from './recipes/cqrs-event-feed.js';
 import { OrderEventsModule, OrderPaid, OrderPlaced, ShipOrder } from './recipes/cqrs-events.js';
 import { Mails, MailModule } from './recipes/from-golevelup.js';
 import { Payments as KafkaPayments, paymentsModule } from './recipes/from-kafka-transport.js';
@@ -89,7 +90,7 @@ describe('the recipes', () => {
     class Carrier {
       execute = ({ orderId }: ShipOrder) => (attempts.push(orderId) === 1 ? Promise.reject(new Error('closed')) : Promise.resolve());
     }
-    @Module({ imports: [OrderEventsModule], providers: [History, Carrier] })
+    @Module({ imports: [OrderEventsModule], providers: [EventFeed, History, Carrier] })
     class Shop {}
     const app = await NestFactory.createApplicationContext(Shop, { logger: ['fatal'], abortOnError: false });
     await app.get(EventBus).publish(new Viewed());

@@ -1,3 +1,4 @@
+// src/cqrs-events.ts
 import { Injectable, Module } from '@nestjs/common';
 import {
   CommandBus,
@@ -5,10 +6,8 @@ import {
   EventBus,
   type IEventPublisher,
 } from '@nestjs/cqrs';
-import { Ctx, Payload } from '@nestjs/microservices';
+import { Payload } from '@nestjs/microservices';
 import {
-  OrderlyListener,
-  RocketMQContext,
   RocketMQListener,
   RocketMQModule,
   RocketMQTemplate,
@@ -26,17 +25,17 @@ export class ShipOrder {
   constructor(readonly orderId: string) {}
 }
 
-type OrderEvent = OrderPlaced | OrderPaid;
+export type OrderEvent = OrderPlaced | OrderPaid;
 
 // The events that travel over RocketMQ, by their tags. Tags outlast the
 // renaming of a class.
-const eventClasses = new Map([
+export const eventClasses = new Map([
   ['placed', OrderPlaced],
   ['paid', OrderPaid],
 ]);
 
 @Injectable()
-class EventBridge implements IEventPublisher {
+class Publisher implements IEventPublisher {
   constructor(
     private readonly events: EventBus,
     private readonly template: RocketMQTemplate,
@@ -61,25 +60,13 @@ class EventBridge implements IEventPublisher {
     // committed.
     for (const event of [...events]) await this.publish(event);
   }
-
-  // Feeds the event handlers and sagas, which recognise an event by its class.
-  // Each service needs its own group.
-  @OrderlyListener({ topic: 'order-events', group: 'shop-events' })
-  receive(@Payload() fields: OrderEvent, @Ctx() context: RocketMQContext) {
-    const EventClass = eventClasses.get(context.getTag() ?? '');
-    if (EventClass !== undefined)
-      this.events.subject$.next(
-        Object.setPrototypeOf(fields, EventClass.prototype) as OrderEvent,
-      );
-  }
 }
 
 @Injectable()
 class Shipping {
   constructor(private readonly commands: CommandBus) {}
 
-  // For work that must not be lost: if the command fails, the event comes
-  // again.
+  // If the command fails, the event is redelivered.
   @RocketMQListener({
     topic: 'order-events',
     selector: { tag: 'paid' },
@@ -100,6 +87,6 @@ class Shipping {
       }),
     }),
   ],
-  providers: [EventBridge, Shipping],
+  providers: [Publisher, Shipping],
 })
 export class OrderEventsModule {}
