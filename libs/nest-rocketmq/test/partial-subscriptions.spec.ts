@@ -1,8 +1,18 @@
 import 'reflect-metadata';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Controller, Injectable, type INestApplication } from '@nestjs/common';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { lastValueFrom } from 'rxjs';
-import { RocketMQConnection, RocketMQListener, RocketMQListenerRegistry, RocketMQServer, RocketMQTemplate } from '../src/index.js';
+import {
+  RocketMQConnection,
+  RocketMQListener,
+  RocketMQListenerRegistry,
+  RocketMQServer,
+  RocketMQTemplate,
+  type RocketMQListenerOptions,
+} from '../src/index.js';
 import { Arrivals } from './listening.js';
 import { onEvent, PatternApps } from './pattern-apps.js';
 
@@ -118,36 +128,62 @@ describe('a group with listeners on a provider and a controller', () => {
     expect((await seen.atLeast(2)).toSorted()).toEqual(['lent', 'returned']);
   });
 
-  it.each(['started', 'connected'])('starts with a warning if the microservice is never %s', async (step) => {
-    const { app, seen } = await created(step);
+  it.each(['started', 'connected'])('stays stopped with a problem, and keeps its backlog, until the microservice is %s', async (step) => {
+    const { app, seen, audited, state } = await created(step);
+    const problem = () => app.get(RocketMQListenerRegistry).get('Loans.lend')?.problem;
     if (step === 'started') connect(app);
     await app.init();
-    expect(await seen.atLeast(1)).toEqual(['lent']);
-    expect(apps.warnings).toEqual([
-      expect.stringContaining('Returns.take will not consume'),
-      expect.stringContaining(`the group ${step} is starting without its listeners on controllers`),
-    ]);
+    await audited.atLeast(2);
+    await eventually('the problem', () => Promise.resolve(problem()), Boolean, { timeoutMs: 60_000 });
+    expect([state(), problem()?.remedy]).toEqual(['waiting', expect.stringContaining('connect and start the microservice')]);
+    expect(apps.warnings).toEqual([expect.stringContaining('Returns.take will not consume')]);
+    if (step === 'connected') connect(app);
+    await app.startAllMicroservices();
+    expect((await seen.atLeast(2)).toSorted()).toEqual(['lent', 'returned']);
+    expect(problem()).toBeUndefined();
   });
 });
 
 describe('tags that are registered at run time', () => {
   const tags = ['a', 'b', 'c'];
-  async function registered(topic: string, autoStart: boolean) {
+  const localOffsetStoreDir = mkdtempSync(join(tmpdir(), 'offsets-'));
+  afterAll(() => rmSync(localOffsetStoreDir, { recursive: true }));
+
+  async function registered(topic: string, options: Partial<RocketMQListenerOptions>) {
     const { app } = await apps.started({});
     await sendBacklog(app, topic, tags);
     const [registry, seen] = [app.get(RocketMQListenerRegistry), new Arrivals<string>()];
-    const listener = { topic, group: topic, autoStart, consumeFrom, handler: (tag: string) => seen.add(tag) } as const;
+    const listener = { topic, group: topic, ...options, handler: (tag: string) => seen.add(tag) };
     for (const tag of tags) await registry.register({ ...listener, id: tag, selector: { tag } });
     return { registry, seen };
   }
 
-  it('cause one warning if their group is already consuming the topic', async () => {
-    await registered('running', true);
-    expect(apps.warnings).toEqual([expect.stringMatching(/group running was already consuming without running:b.*autoStart: false/)]);
+  it.each<[string, Partial<RocketMQListenerOptions>]>([
+    ['default', {}],
+    ['first', { consumeFrom }],
+    ['timed', { consumeFrom: { timestamp: new Date(1) } }],
+  ])('are refused if their group is already consuming the topic (%s)', async (topic, options) => {
+    await expect(registered(topic, options)).rejects.toThrow(/^b would miss its earlier messages.*autoStart: false/);
+  });
+
+  it.each<[string, Partial<RocketMQListenerOptions>]>([
+    ['last', { consumeFrom: 'last' }],
+    ['broadcast', { broadcasting: true, consumer: { localOffsetStoreDir } }],
+  ])('join a running group that has asked only for later messages (%s)', async (topic, options) => {
+    const { registry } = await registered(topic, options);
+    expect([registry.list().map(({ state }) => state), apps.warnings]).toEqual([['running', 'running', 'running'], []]);
+  });
+
+  it('get their backlog in a running group if they have another topic', async () => {
+    const { registry, seen } = await registered('own', { autoStart: false });
+    await registry.start('own');
+    await sendBacklog((await apps.started({})).app, 'other', ['d']);
+    await registry.register({ id: 'd', topic: 'other', group: 'own', autoStart: false, handler: (tag: string) => seen.add(tag) });
+    expect((await seen.atLeast(4)).toSorted()).toEqual([...tags, 'd']);
   });
 
   it('keep their backlog if the group is started after the last one', async () => {
-    const { registry, seen } = await registered('together', false);
+    const { registry, seen } = await registered('together', { autoStart: false });
     await registry.start('together');
     expect((await seen.atLeast(3)).toSorted()).toEqual(tags);
     expect(apps.warnings).toEqual([]);

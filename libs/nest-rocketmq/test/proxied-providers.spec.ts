@@ -26,7 +26,7 @@ const { proxyOf, inRequest } = instrumented();
 
 describe('an application whose providers are proxies', () => {
   let app: INestApplicationContext;
-  afterEach(() => app.close());
+  afterEach(() => (app as INestApplicationContext | undefined)?.close());
 
   async function start(metadata: ModuleMetadata): Promise<string[]> {
     @Module(metadata)
@@ -44,14 +44,13 @@ describe('an application whose providers are proxies', () => {
     bill(): void {}
   }
 
-  it('names a listener whose connection does not exist', async () => {
+  it('refuses a listener whose connection does not exist', async () => {
     @Injectable()
     class Audit {
       @RocketMQListener({ topic: 'orders', group: 'audit', connection: 'archive' })
       note(): void {}
     }
-    const warnings = await start({ imports: [RocketMQTestingModule.forRoot()], providers: [Audit] });
-    expect(warnings).toEqual([expect.stringMatching(/Audit.note.*archive/)]);
+    await expect(start({ imports: [RocketMQTestingModule.forRoot()], providers: [Audit] })).rejects.toThrow(/Audit.note.*archive/);
   });
 
   it('names the listeners of an application without RocketMQModule', async () => {

@@ -1,13 +1,33 @@
 import { Logger } from '@nestjs/common';
+import { InvalidInput } from 'rocketmq-core/client';
 import { nearestName } from 'rocketmq-core/internal/base';
 
+const valueAt = (options: unknown, path: string): unknown =>
+  path.split('.').reduce((holder, name): unknown => Reflect.get(Object(holder) as object, name), options);
+
 /**
- * Warns of options that have no effect. The compiler does not report them in the result of a factory, or in values from a configuration file.
+ * Refuses an option that is misspelled or misplaced. The compiler does not report it in the result of a factory, or in values from a configuration
+ * file. Such an object may have fields for other code, so a name counts as a mistake only while the option that it resembles is missing.
  * @param meant the right option for names that belong elsewhere, or to another library
+ * @returns the other unknown names
+ * @throws InvalidInput
  */
-export function warnAboutUnknown(owner: string, options: object, known: readonly string[], meant: Readonly<Record<string, string>>): void {
-  for (const name of Object.keys(options).filter((one) => !known.includes(one))) {
-    const nearest = meant[name] ?? nearestName(name, known);
-    new Logger(owner).warn(`ignoring the unknown option ${name}${nearest === undefined ? '' : ` (did you mean ${nearest}?)`}`);
+export function refuseMistakenOptions(
+  owner: string,
+  options: object,
+  known: readonly string[],
+  meant: Readonly<Record<string, string>>,
+): readonly string[] {
+  const unknown = Object.keys(options).filter((name) => !known.includes(name));
+  for (const name of unknown) {
+    const right = meant[name] ?? nearestName(name, known);
+    if (right !== undefined && Reflect.get(options, name) !== undefined && valueAt(options, right) === undefined)
+      throw new InvalidInput(name, `${owner} has no option ${name}: use ${right}, or remove it`);
   }
+  return unknown;
+}
+
+/** Refuses the mistaken options, and warns of the unrelated ones. @throws InvalidInput */
+export function warnAboutUnknown(owner: string, options: object, known: readonly string[], meant: Readonly<Record<string, string>>): void {
+  for (const name of refuseMistakenOptions(owner, options, known, meant)) new Logger(owner).warn(`ignoring the unknown option ${name}`);
 }

@@ -94,7 +94,17 @@ export class ConsumerOrchestrator {
     });
   }
 
-  /** Starts the held groups with the listeners that they have. Never rejects. @internal */
+  /** Reports the groups that stay stopped because their microservice has not started. @internal */
+  reportHeld(): void {
+    for (const runner of this.waitingHeld) {
+      const cause = `the group ${runner.group} stays stopped, because it would skip the messages of its listeners on controllers`;
+      const remedy = 'connect and start the microservice, or give those listeners their own group';
+      runner.noteStartProblem({ cause, remedy });
+      this.logger.error(`${cause}: ${remedy}`);
+    }
+  }
+
+  /** Starts the held groups with the listeners that they have, for a test that waits for them. Never rejects. @internal */
   async startHeld(): Promise<void> {
     const held = this.phase === 'running' ? this.release() : [];
     if (held.length === 0) return this.heldStart;
@@ -124,6 +134,7 @@ export class ConsumerOrchestrator {
         await this.connection.probe();
         await provision(this.connection, [endpoint.settings]);
       }
+      this.runners.get(endpoint.settings.group)?.checkLateListener(endpoint);
       const [runner] = this.join([endpoint]);
       if (this.phase === 'running' && runner !== undefined) await this.startWith(runner, endpoint);
     });
@@ -187,10 +198,15 @@ export class ConsumerOrchestrator {
     this.connection.status.become('stopped');
   }
 
-  private release(): readonly GroupRunner[] {
+  private get waitingHeld(): readonly GroupRunner[] {
     const held = this.groups.filter(({ group }) => this.heldGroups.includes(group));
-    this.heldGroups = [];
     return held.filter(({ state, startsAutomatically }) => state === 'waiting' && startsAutomatically);
+  }
+
+  private release(): readonly GroupRunner[] {
+    const held = this.waitingHeld;
+    this.heldGroups = [];
+    return held;
   }
 
   private async startChanged(changed: readonly GroupRunner[]): Promise<void> {

@@ -82,7 +82,8 @@ export class RocketMQListenerRegistry {
   /**
    * Adds a listener at run time. It consumes when the promise resolves; or, with `autoStart: false`, after `start`. An application that is not ready
    * yet starts it when it is. Running listeners of the same group pause for a moment, because their consumer subscribes again. Add it to each process of the
-   * group: the others pass its messages on, which is slower. `ensureTopics` applies to its topics.
+   * group: the others pass its messages on, which is slower. `ensureTopics` applies to its topics. A group that is already consuming one
+   * of them has skipped the listener's earlier messages, so it accepts the listener only with `consumeFrom: 'last'`.
    * @throws ListenerConfigurationError, ListenerConflictError, InvalidInput, MissingTopicsError, OperationFailed; then the listener is not added
    */
   async register<T = unknown>(listener: RuntimeListener<T>): Promise<ListenerInfo> {

@@ -4,7 +4,7 @@ import { Endpoint } from '../delivery/endpoint.js';
 import { IdempotentCall } from '../idempotency/idempotent-call.js';
 import type { IdempotentOptions } from '../idempotency/idempotent-options.js';
 import type { ListenerConfiguration } from '../listener/listener-options.js';
-import { warnAboutGenerator } from '../listener/listener-warnings.js';
+import { refuseGenerator } from '../listener/listener-warnings.js';
 import { resolveListener, type SettingSources } from '../listener/resolve-listener.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import type { Setting } from '../listener/setting.js';
@@ -27,7 +27,7 @@ export interface RuntimeListener<T = unknown> extends ListenerConfiguration {
 export function runtimeEndpoint<T>(listener: RuntimeListener<T>, connection: RocketMQConnection, sources: SettingSources): Endpoint {
   const { handler, idempotent, ...options } = listener;
   const settings = resolveListener({ ...options, name: options.id }, sources);
-  warnAboutGenerator(settings.name, handler);
+  refuseGenerator(settings.name, handler);
   const call: MessageHandler = (payload, context) => {
     context.callState.entered = true;
     return handler(payload as T, context);

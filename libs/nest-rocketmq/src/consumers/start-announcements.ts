@@ -30,18 +30,15 @@ const FIRST_SEND_MS = 60_000;
 export class StartAnnouncements {
   private readonly announced = new Set<ListenerEndpoint>();
   private readonly topicChecks: Timer[] = [];
-  private hasReportedLateTag = false;
 
   constructor(private readonly connection: RocketMQConnection) {}
 
   started(listeners: readonly ListenerEndpoint[], sharesMessages: boolean): void {
-    const consumed = listeners.flatMap((one) => (this.announced.has(one) ? one.settings.topics : []));
     for (const endpoint of listeners.filter((one) => !this.announced.has(one))) {
       const { settings } = endpoint;
       this.announced.add(endpoint);
       new Logger(settings.name).log(`listening to ${sourceText(settings)} as group ${settings.group}`);
       for (const handler of endpoint.handlers ?? [endpoint]) warnAboutOddTags(handler.settings, this.connection.options);
-      if (settings.topics.some((topic) => consumed.includes(topic))) this.warnAboutLateTag(settings);
       this.topicChecks.push(
         this.connection.clock.after(FIRST_SEND_MS, () => void this.warnAboutMissingTopics(settings).catch(() => undefined)),
       );
@@ -52,15 +49,6 @@ export class StartAnnouncements {
   stopped(): void {
     this.announced.clear();
     for (const check of this.topicChecks.splice(0)) check.cancel();
-  }
-
-  private warnAboutLateTag(settings: ListenerSettings): void {
-    if (this.hasReportedLateTag) return;
-    this.hasReportedLateTag = true;
-    const text =
-      `the group ${settings.group} was already consuming without ${sourceText(settings)}, so it may have skipped earlier messages with that tag. ` +
-      "To keep them, register all of the group's listeners in onModuleInit, or give them autoStart: false and call start() after the last one";
-    new Logger(settings.name).warn(text);
   }
 
   /** A group that shared messages before has their retries in topics that a consumer of queues does not read. Our broker moves them. */

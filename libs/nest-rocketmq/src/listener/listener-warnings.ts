@@ -1,5 +1,6 @@
 import { isGeneratorFunction } from 'node:util/types';
 import { Logger } from '@nestjs/common';
+import { ListenerConfigurationError } from '../common/errors.js';
 import { currentDelivery } from './delivery-scope.js';
 
 /** Returns a function that logs each warning once. */
@@ -26,9 +27,9 @@ export function markIfGenerator(method: object): void {
 }
 
 /** Calling a generator function runs none of its code, and nothing iterates over the result of a listener. */
-export function warnAboutGenerator(name: string, method: object | undefined): void {
+export function refuseGenerator(name: string, method: object | undefined): void {
   if (typeof method !== 'function' || !(isGeneratorFunction(method) || Reflect.hasMetadata(GENERATOR, method))) return;
-  new Logger(name).warn(
-    `${name} is a generator, so its messages are consumed although its body never runs: make it an async method, or return an Observable`,
+  throw new ListenerConfigurationError(
+    `${name} is a generator, so its body would never run: make it an async method, or return an Observable`,
   );
 }

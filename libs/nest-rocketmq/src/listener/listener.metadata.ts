@@ -81,7 +81,7 @@ export function addPatterns(method: object, decorate: () => unknown): void {
   Reflect.defineMetadata(FIRST_PATTERNS, earlier ?? Reflect.getMetadata(PATTERNS, method), method);
 }
 
-export function stackedDecoratorsWarning(name: string, method: object): string | undefined {
+export function stackedDecorators(name: string, method: object): string | undefined {
   const first: unknown = Reflect.getMetadata(FIRST_PATTERNS, method);
   if (first === undefined || first === Reflect.getMetadata(PATTERNS, method)) return undefined;
   return `${name} has several listener or pattern decorators, which overwrite each other: give each decorator its own method`;

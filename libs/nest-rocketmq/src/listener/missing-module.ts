@@ -1,7 +1,7 @@
 import { Logger } from '@nestjs/common';
 import { MetadataScanner, type ModulesContainer } from '@nestjs/core';
 import { OPTIONS_TOKEN } from '../rocketmq.tokens.js';
-import { isListener, isServed, stackedDecoratorsWarning } from './listener.metadata.js';
+import { isListener, isServed } from './listener.metadata.js';
 
 /** The methods of a class that have a listener decorator. Any other value has none. */
 export function listenerMethods(type: unknown): { readonly name: string; readonly method: object }[] {
@@ -17,15 +17,13 @@ const listenerNames = (type: unknown): string[] => listenerMethods(type).flatMap
 
 /**
  * Names the listeners of an application that has no connection. This is only a warning, because a unit test or a script may provide a
- * listener's class in order to call it. The listeners that a standalone server runs are only checked for stacked decorators.
+ * listener's class in order to call it.
  */
 export function warnAboutMissingModule(container: ModulesContainer): void {
   const modules = [...container.values()];
   if (modules.some(({ providers }) => providers.has(OPTIONS_TOKEN))) return;
   const types = new Set<unknown>(modules.flatMap(({ providers }) => [...providers.values()].map(({ metatype }) => metatype)));
   const controllerTypes = modules.flatMap(({ controllers }) => [...controllers.keys()]);
-  const stacked = controllerTypes.flatMap(listenerMethods).flatMap(({ name, method }) => stackedDecoratorsWarning(name, method) ?? []);
-  for (const warning of stacked) new Logger('RocketMQServer').warn(warning);
   const onControllers = controllerTypes.flatMap(listenerNames);
   const names = [...new Set([...[...types].flatMap(listenerNames), ...onControllers])];
   if (names.length === 0) return;

@@ -1,4 +1,4 @@
-// A declaration that cannot do what it says causes a warning. Runs with several versions of Nest.
+// A declaration that cannot do what it says prevents the start, and a doubtful one causes a warning. Runs with several versions of Nest.
 import 'reflect-metadata';
 import {
   Controller,
@@ -12,7 +12,7 @@ import {
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { EventPattern, Transport } from '@nestjs/microservices';
-import { OrderlyListener, Retry, RocketMQListener, RocketMQModule, RocketMQServer, RocketMQTemplate } from 'nest-rocketmq';
+import { Idempotent, OrderlyListener, Retry, RocketMQListener, RocketMQModule, RocketMQServer, RocketMQTemplate } from 'nest-rocketmq';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
 import { of } from 'rxjs';
 
@@ -29,7 +29,8 @@ beforeAll(async () => {
   testing = await RocketMQTesting.start({ topics: ['books'] });
 });
 beforeEach(() => void (warnings = []));
-afterEach(() => app.close());
+// In Nest 11, `close` rejects after a failed start.
+afterEach(() => app.close().catch(ignore));
 afterAll(() => testing.stop());
 
 const books = { topic: 'books', group: 'library', consumeFrom: 'first' } as const;
@@ -63,25 +64,21 @@ async function deliver(): Promise<void> {
 }
 
 describe('stacked decorators', () => {
-  const stacked = [expect.stringContaining('Library.lend has several listener or pattern decorators') as unknown];
+  const stacked = 'Library.lend has several listener or pattern decorators';
   const overTcp = EventPattern('lend', Transport.TCP) as MethodDecorator;
 
   it.each([
     ['above', overTcp, listen()],
     ['below', listen(), overTcp],
-  ])('are named if @EventPattern is %s the listener', async (_, upper, lower) => {
-    await start({ controllers: [libraryWith(upper, lower)] });
-    expect(ourWarnings()).toEqual(stacked);
+  ])('are refused if @EventPattern is %s the listener', async (_, upper, lower) => {
+    await expect(start({ controllers: [libraryWith(upper, lower)] })).rejects.toThrow(stacked);
   });
 
-  it.each(['providers', 'controllers'])('are named on %s, and the upper one still consumes', async (place) => {
-    let calls = 0;
-    await start({ [place]: [libraryWith(OrderlyListener(books), listen({ topic: 'films' }), () => (calls += 1))] });
-    await deliver();
-    expect([calls, ourWarnings()]).toEqual([1, stacked]);
+  it.each(['providers', 'controllers'])('are refused on %s', async (place) => {
+    await expect(start({ [place]: [libraryWith(OrderlyListener(books), listen({ topic: 'films' }))] })).rejects.toThrow(stacked);
   });
 
-  it('are named by a standalone server', async () => {
+  it('are refused by a standalone server', async () => {
     @Module({ controllers: [libraryWith(listen(), listen({ topic: 'films' }))] })
     class App {}
     const microservice = await NestFactory.createMicroservice(App, {
@@ -89,18 +86,29 @@ describe('stacked decorators', () => {
       strategy: RocketMQServer.standalone(testing.connectionOptions),
     });
     app = microservice;
-    await microservice.listen();
-    expect(ourWarnings()).toEqual(stacked);
+    await expect(microservice.listen()).rejects.toThrow(stacked);
+  });
+
+  it('are not assumed for a subclass that gives a method another listener', async () => {
+    class Archive extends (libraryWith(listen()) as Type<{ lend(): unknown }>) {
+      @listen({ group: 'archive' })
+      override lend() {
+        return undefined;
+      }
+    }
+    await start({ providers: [Archive] });
+    expect(ourWarnings()).toEqual([]);
   });
 });
 
 const expected = (text: string | undefined): unknown[] => (text === undefined ? [] : [expect.stringContaining(text)]);
 
-it.each<[object, string | undefined]>([
-  [{ tag: undefined }, 'Library.lend has an empty selector'],
-  [{ sql: undefined }, 'Library.lend has an empty selector'],
-  [{ tag: () => ' ' }, 'Library.lend has an empty selector'],
-  [{ tag: [] }, 'Library.lend has an empty selector'],
+it.each([{ tag: undefined }, { sql: undefined }, { tag: () => ' ' }, { tag: [] }])('refuses the empty selector %o', async (selector) => {
+  await expect(start({ providers: [libraryWith(listen({ selector }))] })).rejects.toThrow('Library.lend has an empty selector');
+});
+
+it.each<[object | undefined, string | undefined]>([
+  [undefined, undefined],
   [{ tag: 'new || book.#' }, '"book.#" as one literal tag'],
   [{ tag: 'book.>' }, '"book.>" as one literal tag'],
   [{ tag: 'C# || C++' }, undefined],
@@ -113,15 +121,32 @@ it.each<[object, string | undefined]>([
 const session = { provide: 'session', scope: Scope.REQUEST, useFactory: () => ({}) };
 const SCOPED = 'Library.lend will not consume messages in the provider Library, because its factory is request-scoped or transient';
 
+it.each<[string, (type: Type<object>) => Provider[]]>([
+  ['injects a scoped provider', (type) => [session, { provide: type, inject: ['session'], useFactory: () => new type() }]],
+  ['is transient', (type) => [{ provide: type, scope: Scope.TRANSIENT, useFactory: () => new type() }]],
+])('refuses a factory that %s', async (_, providersOf) => {
+  await expect(start({ providers: providersOf(libraryWith(listen())) })).rejects.toThrow(SCOPED);
+});
+
 it.each<[string, (type: Type<object>) => Provider[], string | undefined]>([
-  ['injects a scoped provider', (type) => [session, { provide: type, inject: ['session'], useFactory: () => new type() }], SCOPED],
-  ['is transient', (type) => [{ provide: type, scope: Scope.TRANSIENT, useFactory: () => new type() }], SCOPED],
+  [
+    'is transient, while another instance consumes',
+    (type) => [
+      { provide: type, scope: Scope.TRANSIENT, useFactory: () => new type() },
+      { provide: 'consumer', useClass: type },
+    ],
+    SCOPED,
+  ],
   ['creates a second instance', (type) => [type, { provide: 'branch', useFactory: () => new type() }], 'in the provider branch'],
   ['creates the only instance', (type) => [{ provide: type, useFactory: () => new type() }], undefined],
   ['returns another provider', (type) => [type, { provide: 'same', inject: [type], useFactory: (one: object) => one }], undefined],
 ])('checks a factory that %s', async (_, providersOf, warning) => {
   await start({ providers: providersOf(libraryWith(listen())) });
   expect(ourWarnings()).toEqual(expected(warning));
+});
+
+it('refuses @Idempotent on a method that is no listener', async () => {
+  await expect(start({ providers: [libraryWith(Idempotent())] })).rejects.toThrow('@Idempotent has no effect on Library.lend');
 });
 
 const batch = { size: 2 };

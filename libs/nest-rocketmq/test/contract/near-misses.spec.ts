@@ -43,7 +43,7 @@ it.each(['provider', 'scoped', 'controller'])('pipes an undecorated payload, and
   class Listener {
     @UsePipes(toCase)
     @RocketMQListener({ topic: host, group: host, consumeFrom: 'first', maxReconsumeTimes: 0 })
-    take(act: () => unknown, context: unknown) {
+    take(act: () => unknown, ...[context]: unknown[]) {
       contexts.add(isRocketMQContext(context));
       return act();
     }

@@ -5,7 +5,7 @@ import { Reflector } from '@nestjs/core';
 import { Idempotent, RocketMQListener } from '../decorators/listener.decorators.js';
 import { MemoryIdempotencyStore } from '../idempotency/memory/memory-idempotency-store.js';
 import { ListenerMetadata } from '../listener/listener.metadata.js';
-import { type ClassMethod, startWarnings } from './start-warnings.js';
+import { type ClassMethod, startMistakes, startWarnings } from './start-checks.js';
 
 const store = new MemoryIdempotencyStore();
 const pipe = { transform: (value: unknown) => value };
@@ -23,12 +23,20 @@ class Orders {
     return method(order, context);
   }
   @listener()
-  bare(order: unknown, message: unknown) {
-    return method(order, message);
+  withContext(order: unknown, context: unknown) {
+    return method(order, context);
+  }
+  @listener()
+  bare(order: unknown, context: unknown, message: unknown) {
+    return method(order, context, message);
   }
   @listener()
   halfBare(order: unknown, @Ctx() context: unknown) {
     return method(order, context);
+  }
+  @listener()
+  optional(order: unknown, isUrgent = false) {
+    return method(order, isUrgent);
   }
   @Idempotent({ store })
   forgotten(order: unknown) {
@@ -61,18 +69,33 @@ function methodOf(methodName: keyof Orders, isOnController = false): ClassMethod
   return { name: `Orders.${methodName}`, prototype, methodName, method: own, isOnController, declared };
 }
 
-describe('startWarnings', () => {
+describe('startMistakes', () => {
   it.each([
-    ['bare', 'Orders.bare has no decorator on parameter 2, which will therefore be undefined'],
-    ['halfBare', 'Orders.halfBare has no decorator on parameter 1, which will therefore be undefined'],
+    ['bare', 'Orders.bare has no decorator on parameter 3, which would therefore be undefined'],
+    ['halfBare', 'Orders.halfBare has no decorator on parameter 1, which would therefore be undefined'],
     ['forgotten', '@Idempotent has no effect on Orders.forgotten, which is not a nest-rocketmq listener: add @RocketMQListener'],
     ['native', '@Idempotent has no effect on Orders.native, which is not a nest-rocketmq listener: add @RocketMQListener'],
-  ] as const)('warns of %s', (name, warning) => {
-    expect(startWarnings([methodOf(name)], false, ['default'])).toEqual([expect.stringContaining(warning)]);
+  ] as const)('names the method %s', (name, mistake) => {
+    expect(startMistakes([methodOf(name)], ['default'])).toEqual([expect.stringContaining(mistake)]);
   });
 
-  it('finds nothing wrong with a payload alone, and with decorated parameters', () => {
-    expect(startWarnings([methodOf('plain'), methodOf('decorated')], false, ['default'])).toEqual([]);
+  it('accepts an undecorated context only on a provider, where the method gets it', () => {
+    expect(startMistakes([methodOf('withContext')], ['default'])).toEqual([]);
+    expect(startMistakes([methodOf('withContext', true)], ['default'])).toEqual([expect.stringContaining('on parameter 2')]);
+  });
+
+  it('finds nothing wrong with a payload alone, with decorated parameters, and with a default value', () => {
+    expect(startMistakes([methodOf('plain'), methodOf('decorated'), methodOf('optional')], ['default'])).toEqual([]);
+  });
+});
+
+describe('startWarnings', () => {
+  it.each([
+    ['native', ['default'], '@Idempotent has no effect on Orders.native'],
+    ['plain', ['archive'], 'it uses the connection default, which is not configured'],
+  ] as const)('only warns about the method %s of a controller, which a standalone server may run', (name, connections, warning) => {
+    expect(startMistakes([methodOf(name, true)], connections)).toEqual([]);
+    expect(startWarnings([methodOf(name, true)], false, connections)).toEqual([expect.stringContaining(warning)]);
   });
 
   it('names the listeners that global pipes do not reach, unless they have pipes or say that they want none', () => {

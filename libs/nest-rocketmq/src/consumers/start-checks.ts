@@ -3,7 +3,7 @@ import { enhancerKeys } from '../pipeline/method-recorder.js';
 import { PARAM_METADATA, PAYLOAD } from '../pipeline/message-params.js';
 import { isMarkedIdempotent } from '../idempotency/idempotent-call.js';
 import type { DeclaredListener } from '../listener/listener-options.js';
-import { stackedDecoratorsWarning } from '../listener/listener.metadata.js';
+import { PATTERNS, stackedDecorators } from '../listener/listener.metadata.js';
 import { DEFAULT_CONNECTION } from '../rocketmq.tokens.js';
 
 /** A method of a provider or controller. */
@@ -38,18 +38,18 @@ function idempotentWithoutListener({ name, prototype, methodName, declared, isPa
 function undecoratedParameters(method: ClassMethod): string | undefined {
   if (method.declared === undefined) return undefined;
   const decorated = new Set(paramsOf(method).map(({ index }) => index));
-  // The first parameter is the payload, unless another one has a decorator.
-  const first = decorated.size === 0 ? 1 : 0;
+  // While no parameter has a decorator, the first one is the payload, and on a provider the second one is the context.
+  const first = decorated.size > 0 ? 0 : method.isOnController ? 1 : 2;
   const bare = Array.from({ length: method.method.length }, (_, index) => index).filter((index) => index >= first && !decorated.has(index));
   if (bare.length === 0) return undefined;
   const which = bare.map((index) => index + 1).join(' and ');
-  return `${method.name} has no decorator on parameter ${which}, which will therefore be undefined: add @Payload(), @Message() or @Ctx()`;
+  return `${method.name} has no decorator on parameter ${which}, which would therefore be undefined: add @Payload(), @Message() or @Ctx(), or give it a default value`;
 }
 
 function missingConnection({ name, declared }: ClassMethod, connections: readonly string[]): string | undefined {
   const connection = declared && (declared.connection ?? DEFAULT_CONNECTION);
   if (typeof connection !== 'string' || connections.includes(connection)) return undefined;
-  return `${name} will not consume messages: it uses the connection ${connection}, which is not configured (available connections: ${connections.join(', ')})`;
+  return `${name} cannot consume messages: it uses the connection ${connection}, which is not configured (available connections: ${connections.join(', ')}). Correct the name, or add that connection`;
 }
 
 /** Whether the listener has neither a pipe nor `globalEnhancers`. */
@@ -89,14 +89,28 @@ function uncheckedType(name: string, type: unknown): string | undefined {
   return `${problem}, because its class is unknown at run time: declare the parameter with a class, or set the pipe's expectedType`;
 }
 
-/** Mistakes that keep a listener from doing what its code seems to say. Each warning names the method and the remedy. */
+/** A standalone server, or one that is connected later, may run a method of a controller although the module knows nothing of it. */
+const mayHaveOtherServer = ({ isOnController, method, declared }: ClassMethod): boolean =>
+  isOnController && Reflect.hasMetadata(PATTERNS, method) && (declared?.connection ?? DEFAULT_CONNECTION) === DEFAULT_CONNECTION;
+
+const withoutConsumer = (method: ClassMethod, connections: readonly string[]) =>
+  idempotentWithoutListener(method) ?? missingConnection(method, connections);
+
+/** The mistakes that prevent the start. Each text names the method and the remedy. */
+export const startMistakes = (methods: readonly ClassMethod[], connections: readonly string[]): readonly string[] =>
+  methods
+    .flatMap((method) => [
+      stackedDecorators(method.name, method.method),
+      undecoratedParameters(method),
+      mayHaveOtherServer(method) ? undefined : withoutConsumer(method, connections),
+    ])
+    .filter((mistake) => mistake !== undefined);
+
+/** Declarations that are usually mistakes, but that a correct program may also have. */
 export function startWarnings(methods: readonly ClassMethod[], hasGlobalPipes: boolean, connections: readonly string[]): readonly string[] {
   const single = methods.flatMap((method) => [
-    stackedDecoratorsWarning(method.name, method.method),
-    idempotentWithoutListener(method),
-    undecoratedParameters(method),
     validationWithoutClass(method),
-    missingConnection(method, connections),
+    mayHaveOtherServer(method) ? withoutConsumer(method, connections) : undefined,
   ]);
   const warnings = single.filter((warning) => warning !== undefined);
   const unpiped = hasGlobalPipes ? methods.filter(leavesOutGlobalPipes).map(({ name }) => name) : [];
