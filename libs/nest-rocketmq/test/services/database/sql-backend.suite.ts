@@ -1,10 +1,11 @@
-import { RocketMQConnection, RocketMQDeadLetters } from '../../../src/index.js';
+import { RocketMQConnection, RocketMQDeadLetters, type IdempotentOptions } from '../../../src/index.js';
 import { SqlIdempotencyStore } from '../../../src/sql/second-database/index.js';
 import { Destinations } from '../../../src/outbox/destinations.js';
 import { OutboxTable } from '../../../src/sql/tables/outbox-table.js';
 import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
 import { backendContract } from '../../backend/backend.suite.js';
 import { dueMessages } from './due-messages.js';
+import type { Service } from './service.js';
 import type { World } from './world.js';
 
 export function sqlBackend(world: World): void {
@@ -41,15 +42,37 @@ export function sqlBackend(world: World): void {
       expect([stamp, handled, letters.map(({ payload }) => payload)]).toEqual([2, [1], [9]]);
     });
 
-    it('warns that a SqlIdempotencyStore has no outbox', async () => {
-      const { template, warnings } = await world.start();
-      const store = new SqlIdempotencyStore({ adapter: world.library.adapter });
-      await store.run(
-        { group: 'billing', key: 'a', ttlMs: 60_000, leaseMs: 60_000 },
-        async () => void (await template.send(world.topic, 1)),
-      );
-      expect(await world.published()).toEqual([1]);
-      expect(warnings.join()).toContain('which has no outbox');
+    describe('a send in the transaction of a SqlIdempotencyStore', () => {
+      async function deliver(send: (service: Service) => unknown, idempotent: IdempotentOptions = {}) {
+        const service = await world.start();
+        const store = new SqlIdempotencyStore({ adapter: world.library.adapter });
+        const handler = async () => {
+          await world.library.ordinary.run('INSERT INTO effects VALUES (1)');
+          await send(service);
+        };
+        await service.listen(world.nextTopic, handler, { idempotent: { store, ...idempotent }, maxReconsumeTimes: 0 });
+        await service.template.send(world.nextTopic, 1).then(() => world.testing.drain());
+        const { letters } = await service.app.get(RocketMQDeadLetters).peek(world.nextTopic);
+        return { effects: await service.effects(), sent: await world.published(), reasons: letters.map(({ reason }) => reason) };
+      }
+      const send = ({ template }: Service) => template.send(world.topic, 2);
+
+      it.each<[string, (service: Service) => unknown]>([
+        ['awaited', send],
+        ['caught', (service) => send(service).catch(String)],
+        ['not awaited', (service) => void send(service)],
+        ['a batch', ({ template }) => void template.sendBatch(world.topic, [2, 3])],
+      ])('is refused, and commits nothing, if it is %s', async (_, refused) => {
+        expect(await deliver(refused)).toEqual({ effects: [], sent: [], reasons: [expect.stringContaining('has no outbox')] });
+      });
+
+      it.each<[string, ...Parameters<typeof deliver>]>([
+        ['in database.outside', (service) => service.database.outside(() => send(service)), {}],
+        ['in database.afterCommit', (service) => service.database.afterCommit(() => send(service)), {}],
+        ['with transaction: false', send, { transaction: false }],
+      ])('leaves %s', async (_, ...scene) => {
+        expect(await deliver(...scene)).toEqual({ effects: [1], sent: [2], reasons: [] });
+      });
     });
   });
 }
