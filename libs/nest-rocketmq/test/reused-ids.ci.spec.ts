@@ -145,7 +145,6 @@ describe('an idempotent broadcasting listener', () => {
     await send(2, 3);
     await eventually(() => restarted.got.includes(3));
     expect(restarted.got).toEqual([3]);
-    // Two processes with one name look the same, so the skipped message is reported.
-    expect(warnings.filter((text) => text.includes('give each its own client.instanceName'))).toHaveLength(1);
+    expect(warnings).toEqual([]);
   });
 });

@@ -18,9 +18,6 @@ const WARNINGS = {
     'a message has the same id as an earlier message but different content, so it is not treated as a duplicate. The producer should create a new message object for each send',
   noFingerprint:
     'a message was skipped as a duplicate based on its id alone, without comparing its content. Its idempotency key was stored without a fingerprint, or its store does not implement fingerprintOf',
-  sharedName:
-    'a broadcast message was skipped, because another process with the same instance name has already handled it. This is expected after a restart; ' +
-    'if several processes run on this host, give each its own client.instanceName',
 };
 
 /** Work that has begun must succeed, because a custom store may not await it, or may mistake its error for that of a duplicate key. */
@@ -43,7 +40,7 @@ export class CheckedStore implements IdempotencyStore {
 
   constructor(
     private readonly store: BatchStore,
-    private readonly listener: { readonly name: string; readonly broadcasting?: boolean | undefined },
+    private readonly listener: { readonly name: string },
     private readonly connection: Pick<RocketMQConnection, 'clock' | 'repeatedLog'>,
     /** Whether a copy waits briefly for the running call, as it would for a transaction. */
     private readonly waitsForCopies = false,
@@ -55,13 +52,10 @@ export class CheckedStore implements IdempotencyStore {
 
   /** A stored key that does not prove a copy is left to `run`, whose checks need the keys of the batch to be free. */
   async claimBatch(entries: readonly IdempotencyEntry[], work: BatchWork, options: ClaimOptions): Promise<void> {
-    const isBroadcast = this.listener.broadcasting === true;
-    const checkedWork: BatchWork = async (stateOf, transaction) => {
+    const checkedWork: BatchWork = (stateOf, transaction) => {
       const checkedStateOf = (entry: IdempotencyEntry): KeyState =>
-        stateOf(entry) === 'done' && (isBroadcast || entry.fingerprint !== undefined) ? 'unsettled' : stateOf(entry);
-      const released = await work(checkedStateOf, transaction);
-      if (isBroadcast) for (const entry of entries) if (stateOf(entry) === 'claimed') this.remember(entry);
-      return released;
+        stateOf(entry) === 'done' && entry.fingerprint !== undefined ? 'unsettled' : stateOf(entry);
+      return work(checkedStateOf, transaction);
     };
     await this.store.claimBatch?.(entries, checkedWork, options);
   }
@@ -86,7 +80,6 @@ export class CheckedStore implements IdempotencyStore {
         return second;
       } else if (stored !== fingerprint) this.differing.add(entry);
     }
-    if (this.listener.broadcasting === true && this.recall(entry) === undefined) this.warn('sharedName', entry);
     return result;
   }
 
@@ -107,7 +100,7 @@ export class CheckedStore implements IdempotencyStore {
   }
 
   private runInStore(entry: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult> {
-    const needsMemory = this.listener.broadcasting === true || (entry.fingerprint !== undefined && this.store.fingerprintOf === undefined);
+    const needsMemory = entry.fingerprint !== undefined && this.store.fingerprintOf === undefined;
     if (!needsMemory) return this.runConfirmed(entry, work);
     let hasRun = false;
     // Remembered before the store has finished, because a delivery that waits for this key may get its result first.

@@ -29,16 +29,19 @@ export interface BroadcastOptions {
    * in the home folder. As Java: rocketmq.client.localOffsetStoreDir.
    */
   readonly localOffsetStoreDir?: string;
+  /** Whether the start fails while another consumer with this option uses the same offsets. @internal */
+  readonly locksOffsets?: boolean;
 }
 
 const models: ReadonlySet<string> = new Set<MessageModel>(['CLUSTERING', 'BROADCASTING']);
 
 /** @throws InvalidInput */
-export function broadcastSettings({ messageModel = 'CLUSTERING', onDropped, localOffsetStoreDir }: BroadcastOptions) {
+export function broadcastSettings({ messageModel = 'CLUSTERING', onDropped, localOffsetStoreDir, locksOffsets = false }: BroadcastOptions) {
   if (!models.has(messageModel)) throw new InvalidInput('messageModel', `${String(messageModel)} is not a valid message model`);
   return {
     messageModel,
     onDropped,
+    locksOffsets,
     localOffsetStoreDir: inputText('localOffsetStoreDir', localOffsetStoreDir ?? `${homedir()}/.rocketmq_offsets`),
   };
 }

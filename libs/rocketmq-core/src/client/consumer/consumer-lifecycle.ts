@@ -63,6 +63,7 @@ export class ConsumerLifecycle {
   private ended: Promise<void> | undefined;
   /** Ends the watch of each subscribed topic. */
   private readonly watches = new Map<string, () => void>();
+  private offsets: GroupOffsets | undefined;
   private stopListening: (() => void) | undefined;
 
   /** @param peersChanged called when other members than before subscribe differently */
@@ -85,11 +86,13 @@ export class ConsumerLifecycle {
   async start({ prepare, run, offsets, turn, pops = false }: StartSteps): Promise<void> {
     if (this.current !== 'created') throw this.closed(`cannot start, because its state is "${this.current}"`);
     this.current = 'starting';
+    this.offsets = offsets;
     const { consumer, parts } = this;
     try {
       await Promise.all(consumer.subscribed.map(({ topic }) => this.watch(topic)));
       await checkFilters(consumer.subscribed, { ...parts, group: consumer.group, timeoutMs: parts.callTimeoutMs });
       this.assertStarting();
+      if (offsets.lock !== undefined) await offsets.lock.take();
       await prepare();
       if ((await turn?.('prepared')) === false) throw this.closed(CANCELLED);
       this.assertStarting();
@@ -103,10 +106,7 @@ export class ConsumerLifecycle {
       if (pops) await outlastHeldPops(this.peers.all, parts);
       this.assertStarting();
     } catch (error) {
-      // A shutdown leaves the group itself.
-      if (this.ended === undefined) await parts.membership.leave();
-      this.unwatchAll();
-      if (this.ended === undefined) this.current = 'created';
+      await this.undoStart();
       throw error;
     }
     this.current = 'running';
@@ -114,6 +114,14 @@ export class ConsumerLifecycle {
       if (this.watches.has(topic)) consumer.rebalance();
     });
     run();
+  }
+
+  private async undoStart(): Promise<void> {
+    this.offsets?.lock?.release();
+    // A shutdown leaves the group itself.
+    if (this.ended === undefined) await this.parts.membership.leave();
+    this.unwatchAll();
+    if (this.ended === undefined) this.current = 'created';
   }
 
   /** Further calls return the same promise. @param leave ends the work and leaves the group; not called for a consumer that has not started */
@@ -126,7 +134,8 @@ export class ConsumerLifecycle {
     this.peers.stop();
     this.stopListening?.();
     this.unwatchAll();
-    this.ended = hasStarted ? leave(new ShutdownTime(deadlineMs, this.consumer.group, clock, logger)) : Promise.resolve();
+    const left = hasStarted ? leave(new ShutdownTime(deadlineMs, this.consumer.group, clock, logger)) : Promise.resolve();
+    this.ended = left.finally(() => this.offsets?.lock?.release());
     return this.ended;
   }
 

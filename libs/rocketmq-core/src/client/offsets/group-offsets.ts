@@ -1,4 +1,5 @@
 import type { MessageQueue } from '../../protocol/index.js';
+import type { OffsetsLock } from './offsets-lock.js';
 
 /** What the answer to a pull shows of the log. */
 export interface PulledLog {
@@ -14,6 +15,8 @@ export interface PulledLog {
 export interface GroupOffsets {
   /** Whether an earlier run of this broadcasting consumer has stored an offset for any queue of the topic. */
   wasConsumedBefore?(topic: string): boolean;
+  /** Is held from the start of the consumer to the end of its shutdown. */
+  readonly lock?: OffsetsLock | undefined;
   /** Loads the stored offsets. @throws Corruption when they cannot be read */
   load(): Promise<void>;
   /**

@@ -6,6 +6,7 @@ import { queueKey } from '../message-queues.js';
 import type { Namespace } from '../namespace/namespace.js';
 import type { GroupOffsets, PulledLog } from './group-offsets.js';
 import { OffsetTable } from './offset-table.js';
+import type { OffsetsLock } from './offsets-lock.js';
 
 type Row = readonly [MessageQueue, number];
 type Rows = readonly Row[];
@@ -33,6 +34,8 @@ export function localOffsetsPath(files: FileSystem, root: string, names: readonl
  * The file also keeps the offsets of queues that are not consumed now: they may belong to a broker that is only away for a while.
  */
 export class LocalOffsets extends OffsetTable implements GroupOffsets {
+  /** Set for a consumer that must be the only one with these offsets. */
+  lock: OffsetsLock | undefined;
   private readonly stored = new Map<string, Row>();
   private physicalOffsets = new Map<string, number>();
   private loadedTopics = new Set<string>();
