@@ -51,12 +51,13 @@ const idempotentUnless = (isLeftOut: boolean): MethodDecorator => (isLeftOut ? (
 function ridersWith(mistake: Mistake | undefined): Provider {
   @Injectable()
   class Riders {
+    @Inject(RocketMQDatabase) private readonly database!: RocketMQDatabase<EntityManager>;
+
     constructor(
       @Inject(Voucher) private readonly vouchers: Repository<Voucher>,
       @Inject(Wallet) private readonly wallets: Repository<Wallet>,
       private readonly template: RocketMQTemplate,
       private readonly outbox: RocketMQOutbox<EntityManager>,
-      private readonly database: RocketMQDatabase<EntityManager>,
     ) {}
 
     @idempotentUnless(mistake === 'checks and then inserts')
