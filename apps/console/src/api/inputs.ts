@@ -118,6 +118,8 @@ export const inputs = {
   'POST resend': letterSelection.extend({
     /** `topic` reaches every group of the original topic. */
     to: z.enum(['group', 'topic']).default('group'),
+    /** Lets messages that are more than a day old go to the topic, whose other groups may handle them again. */
+    allowAged: z.boolean().default(false),
     /** `progress` takes the pending dead letters, `first` also the resent ones. */
     from: z.enum(['progress', 'first']).default('progress'),
     ratePerSecond: z.number().positive().optional(),

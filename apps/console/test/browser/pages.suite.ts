@@ -309,7 +309,7 @@ export function pagesSuite(server: ClusterKind): void {
       await viewer.seesColumn('Dead letters', 'Reason', ['card timeout', 'card timeout']);
 
       await viewer.click('Resend matching');
-      await viewer.choose('Dry run (count without sending)');
+      for (const start of [/^All groups that/, /^Allow messages that/, /^Dry run/]) await viewer.choose(start);
       await viewer.submit();
       await viewer.sees(/Done.*2 would be resent/);
       await viewer.click('Resend matching');

@@ -53,7 +53,7 @@ export class Viewer {
   }
 
   /** Clicks the label of a radio button or a checkbox. */
-  choose(label: string): Promise<void> {
+  choose(label: string | RegExp): Promise<void> {
     return this.page.locator('label').getByText(label, { exact }).click();
   }
 

@@ -65,12 +65,26 @@ describe('a redrive on two brokers', () => {
     expect([await redrive({}), warnings]).toMatchObject([{ redriven: 0 }, [expect.stringContaining("Set from: 'pending'")]]);
   });
 
-  it('warns once when letters for the topic may have outlived their idempotency keys', async () => {
-    await reject(() => ({}), {});
+  function age(byMs: number): void {
     const now = service.clock.now.bind(service.clock);
-    service.clock.now = () => now() + DAY_MS;
-    expect([(await redrive({ to: 'group', dryRun: true })).aged, warnings]).toEqual([undefined, []]);
-    expect((await redrive({ to: 'topic', dryRun: true })).aged).toBe(4);
-    expect(warnings).toEqual([expect.stringContaining('idempotency keys may have expired')]);
+    service.clock.now = () => now() + byMs;
+  }
+
+  it('resends letters that are more than a day old to their topic only with allowAged', async () => {
+    await reject(() => ({ shardingKey: 'order-1' }));
+    age(DAY_MS);
+    expect(await redrive({ to: 'topic', dryRun: true })).toMatchObject({ redriven: 4, aged: 4, ended: 'all' });
+    expect(await redrive({ to: 'topic' })).toMatchObject({ redriven: 0, ended: 'failed', error: { field: 'allowAged' } });
+    expect(handled).toEqual([]);
+    expect(await redrive({ to: 'topic', allowAged: true })).toMatchObject({ redriven: 4, aged: 4, ended: 'all' });
+    expect([handled.map(({ body }) => body), warnings]).toEqual([steps, []]);
+  });
+
+  it('needs no option for a letter that is less than a day old, or that goes to its group', async () => {
+    await reject(() => ({}), {});
+    age(DAY_MS - 60_000);
+    expect(await redrive({ to: 'topic', limit: 1 })).toEqual({ seen: 1, redriven: 1, left: 0, unroutable: 0, ended: 'limit' });
+    age(DAY_MS);
+    expect(await redrive({ to: 'group' })).toEqual({ seen: 3, redriven: 3, left: 0, unroutable: 0, ended: 'all' });
   });
 });

@@ -118,10 +118,9 @@ const printDeadLetter = defineCommand({
   },
 });
 
-function warnOfAge({ output }: Session, count: number | undefined): void {
-  if (count === undefined) return;
-  const risk = 'Other groups of the topic may handle such a message a second time if its idempotency key has expired';
-  output.note(`warning: ${count} of the messages ${count === 1 ? 'is' : 'are'} more than a day old. ${risk}`);
+function noteAged({ output }: Session, count: number | undefined, isAllowed: boolean): void {
+  if (count === undefined || isAllowed) return;
+  output.note(`${count} of the messages ${count === 1 ? 'is' : 'are'} more than a day old, so resending needs --allowAged`);
 }
 
 const resendDeadLetter = defineCommand({
@@ -137,13 +136,14 @@ const resendDeadLetter = defineCommand({
       'where to resend the messages: to this consumer group only, or to the original topic and all its subscribers',
       'group',
     ),
+    allowAged: flag('', 'with --to topic, also resend messages that are more than a day old, which other groups may handle again'),
     rate: optional('r', integer(1), 'the maximum number of messages to resend per second'),
     maxNum: optional('m', integer(1), 'the maximum number of messages to resend'),
     all: flag('', 'include dead letters that have already been resent'),
     dryRun: flag('', 'count the messages without resending them'),
   },
   stopsGracefully: true,
-  async run({ group, to, rate, maxNum, all, dryRun, ...filter }, session) {
+  async run({ group, to, allowAged, rate, maxNum, all, dryRun, ...filter }, session) {
     await session.client.start();
     const letters = session.client.deadLetters();
     const [count] = await letters.list([group], { signal: session.signal });
@@ -156,6 +156,7 @@ const resendDeadLetter = defineCommand({
         brokerNames,
         ...selectionOf(filter),
         to,
+        allowAged,
         from,
         ratePerSecond: rate,
         limit: maxNum,
@@ -166,7 +167,7 @@ const resendDeadLetter = defineCommand({
     const { seen, redriven, left, unroutable, aged, ended, error } = await (dryRun && filter.brokerName === undefined
       ? resend()
       : changeLetters(session, { group, ...filter }, resend));
-    warnOfAge(session, aged);
+    noteAged(session, aged, allowAged);
     if (error !== undefined) session.fail(error);
     return {
       seen,

@@ -38,7 +38,17 @@ export class ResendJobs {
     return [...this.jobs.values()].map(({ status }) => ({ ...status })).reverse();
   }
 
-  async start({ group, to, from, ratePerSecond, limit, dryRun, places, ...filter }: ParsedInput<'POST resend'>): Promise<ResendJob> {
+  async start({
+    group,
+    to,
+    allowAged,
+    from,
+    ratePerSecond,
+    limit,
+    dryRun,
+    places,
+    ...filter
+  }: ParsedInput<'POST resend'>): Promise<ResendJob> {
     const [count] = await this.client.deadLetters().list([group]);
     if (!count?.messages) (await this.client.admin().cluster.scope({ topic: dlqTopic(group) })).assertPresent();
     if (!count?.messages) throw new ApiError('not-found', `group ${group} has no dead letters`, 'group');
@@ -57,7 +67,7 @@ export class ResendJobs {
       unroutable: 0,
     };
     const stopping = new AbortController();
-    const ended = detached(() => this.run(status, { ...selection, to, ratePerSecond, limit, dryRun, signal: stopping.signal }));
+    const ended = detached(() => this.run(status, { ...selection, to, allowAged, ratePerSecond, limit, dryRun, signal: stopping.signal }));
     this.jobs.set(status.id, { status, stopping, ended });
     return { ...status };
   }

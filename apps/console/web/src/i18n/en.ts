@@ -342,8 +342,8 @@ export const en = {
     wouldResend: (messages: string) => `${messages} would be resent`,
     read: (seen: string, total: string) => `${seen} of ${total} read`,
     unroutable: (messages: string) => `Skipped because the original topic is unknown: ${messages}`,
-    aged: (messages: string) =>
-      `Messages that are more than a day old: ${messages}. Their idempotency keys may have expired, so other groups may handle them a second time.`,
+    aged: (messages: string) => `Messages that are more than a day old, and are resent only if you allow it: ${messages}`,
+    allowAged: 'Allow messages that are more than a day old (other groups may handle them again)',
     sources: { progress: 'Pending dead letters', first: 'Pending and resent dead letters' },
     targets: { group: 'This group only', topic: 'All groups that consume the original topic' },
     states: { running: 'Running', done: 'Done', stopped: 'Stopped', failed: 'Failed' },

@@ -1,5 +1,5 @@
 import { useMutation } from '@tanstack/react-query';
-import { App, Button, type ButtonProps } from 'antd';
+import { App, Button, type ButtonProps, Checkbox, Form } from 'antd';
 import { ActionDialog } from '../components/action-dialog.js';
 import { ChoiceField } from '../components/fields.js';
 import { Badge, Notice } from '../components/status.js';
@@ -26,9 +26,23 @@ export function StateBadge({ state, stateAt }: LetterStatus) {
 export const useResendTarget = (group: string) => (useApi('GET group', { group }, polling.never).data?.isOrderly ? 'topic' : 'group');
 
 export function TargetField({ group }: { group: string }) {
-  const { to, targets, orderly } = useI18n().t.resend;
-  if (useResendTarget(group) === 'group') return <ChoiceField name="to" label={to} choices={targets} />;
-  return <ChoiceField name="to" label={to} choices={{ topic: targets.topic }} hint={orderly} />;
+  const { to, targets, orderly, allowAged } = useI18n().t.resend;
+  const isOrderly = useResendTarget(group) === 'topic';
+  const reachesTopic = Form.useWatch<string | undefined>('to') === 'topic';
+  return (
+    <>
+      {isOrderly ? (
+        <ChoiceField name="to" label={to} choices={{ topic: targets.topic }} hint={orderly} />
+      ) : (
+        <ChoiceField name="to" label={to} choices={targets} />
+      )}
+      {reachesTopic && (
+        <Form.Item name="allowAged" valuePropName="checked">
+          <Checkbox>{allowAged}</Checkbox>
+        </Form.Item>
+      )}
+    </>
+  );
 }
 
 /** Waits for the end of the job. */
@@ -57,6 +71,8 @@ function ActionButton({ run, ...button }: ButtonProps & { run: () => Promise<str
   return <Button {...button} disabled={action.isPending} onClick={({ detail }) => detail < 2 && action.mutate()} />;
 }
 
+type Target = Pick<Input<'POST resend'>, 'to' | 'allowAged'>;
+
 interface LetterActionsProps {
   readonly group: string;
   /** `topic` is the original one, or the dead-letter topic when that is unknown. */
@@ -67,7 +83,6 @@ interface LetterActionsProps {
 /** The actions that the states of the letters allow. A second resend, and one that reaches other groups, ask first. */
 export function LetterActions({ group, letters, button }: LetterActionsProps) {
   const { t, format } = useI18n();
-  const { message } = App.useApp();
   const to = useResendTarget(group);
   if (!useAllowed({ action: 'changeLetters', group })) return null;
   const placesIn = (state: LetterState, among = letters) =>
@@ -88,13 +103,10 @@ export function LetterActions({ group, letters, button }: LetterActionsProps) {
   const routable = letters.filter(({ topic, place }) => topic !== place.topic);
   const isRepeat = placesIn('pending', routable).length === 0;
   const places = placesIn(isRepeat ? 'resent' : 'pending', routable);
-  const resendTo = async (values: Pick<Input<'POST resend'>, 'to'>) => {
-    const { aged } = await resend({ ...values, group, places, from: isRepeat ? 'first' : 'progress' });
-    if (aged !== undefined) void message.warning(t.resend.aged(format.number(aged)), 10);
-  };
+  const resendTo = (values: Target) => resend({ ...values, group, places, from: isRepeat ? 'first' : 'progress' });
   const resendButton =
     isRepeat || to === 'topic' ? (
-      <ActionDialog<Pick<Input<'POST resend'>, 'to'>>
+      <ActionDialog<Target>
         needs={{ action: 'changeLetters', group }}
         label={isRepeat ? t.resend.again : t.resend.one}
         submitLabel={t.resend.one}

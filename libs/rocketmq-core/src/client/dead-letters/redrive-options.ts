@@ -25,6 +25,11 @@ export interface DeadLetterSelection extends MessageCriteria {
 export interface RedriveOptions extends DeadLetterSelection {
   /** The receivers of the messages: `group` (default) is the group that failed, `topic` every group that consumes the original topic. */
   readonly to?: RedriveTarget;
+  /**
+   * With `to: 'topic'`, also resends messages that are more than a day old. Other groups handle them again if their idempotency keys have expired.
+   * Default false: the run fails at the first such message.
+   */
+  readonly allowAged?: boolean;
   /** Ends the run after this number of resent messages. Default: no limit. */
   readonly limit?: number;
   /** Most resent messages per second, above 0. Default: as fast as the brokers answer. */
@@ -56,7 +61,7 @@ export interface RedriveResult {
   readonly redriven: number;
   readonly left: number;
   readonly unroutable: number;
-  /** Messages that were resent to their topic more than a day after they were sent, so that their idempotency keys may have expired. Missing if none. */
+  /** Those of the `redriven` messages that need `allowAged`. A dry run counts them without that option. Missing if none. */
   readonly aged?: number;
   /**
    * Why the run ended. `all`: it has passed every dead letter that was stored when it began. `failed`: `error` has the reason; the next run continues
@@ -74,6 +79,7 @@ export interface RedriveSettings extends Omit<RedriveOptions, 'limit' | 'to' | '
   readonly to: RedriveTarget;
   readonly from: NonNullable<RedriveOptions['from']>;
   readonly dryRun: boolean;
+  readonly allowAged: boolean;
   readonly limit: number;
   readonly progressGroup: string;
 }
@@ -105,6 +111,7 @@ export function redriveSettings(group: string, options: RedriveOptions): Redrive
     from,
     limit: ranged('limit', limit, Number.MAX_SAFE_INTEGER, [1, Number.MAX_SAFE_INTEGER]),
     dryRun: parseSwitch(options.dryRun ?? false),
+    allowAged: parseSwitch(options.allowAged ?? false),
     progressGroup,
   };
 }

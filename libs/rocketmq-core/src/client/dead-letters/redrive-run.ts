@@ -1,6 +1,7 @@
 import { messageOf } from '../../base/index.js';
 import type { MessageExt } from '../../protocol/index.js';
-import { type Clock, type Logger, sleep } from '../../runtime/index.js';
+import { type Clock, sleep } from '../../runtime/index.js';
+import { InvalidInput } from '../errors.js';
 import type { Sender } from '../producer/sender.js';
 import type { QueueReader } from '../reading/queue-reader.js';
 import { storedMessage } from '../received-message.js';
@@ -23,15 +24,12 @@ export interface RedriveRunParts {
   readonly sender: Pick<Sender, 'send'>;
   readonly lock: Pick<RedriveLock, 'hold'> | undefined;
   readonly clock: Clock;
-  readonly logger?: Logger | undefined;
   /** Time limit of one send with its attempts, ms. */
   readonly sendTimeoutMs: number;
 }
 
 /** The shortest time for which `@Idempotent` keeps a key by default. A group that has forgotten the key of a message handles its copy again. */
 const IDEMPOTENCY_TTL_MS = 24 * 60 * 60_000;
-const AGED_WARNING =
-  'a redrive to a topic includes messages that are more than a day old. Their idempotency keys may have expired, so other groups that have already handled them may do so again';
 const SECOND_MS = 1000;
 /** A run makes up for late timers, but not for a long scan or a stalled broker, which would cause a burst. */
 const CATCH_UP_MS = 20;
@@ -120,17 +118,20 @@ export class RedriveRun {
     };
     const fate = (await settings.isChosen(letter)) ? await this.redrive(message, progress) : 'left';
     this.counts[fate] += 1;
-    if (fate === 'redriven') this.noteAge(message);
     if (fate === 'redriven' && !settings.dryRun) await progress.resent(message.queueOffset);
     await settings.onEach?.(letter, fate);
   }
 
-  /** Warns at the first such message, so that an operator can still stop a long run. */
-  private noteAge({ bornTimestamp }: MessageExt): void {
-    const { settings, clock, logger } = this.parts;
-    if (settings.to !== 'topic' || clock.now() - bornTimestamp <= IDEMPOTENCY_TTL_MS) return;
-    this.agedCount += 1;
-    if (this.agedCount === 1) logger?.log('warn', AGED_WARNING, { group: settings.group, sentAt: new Date(bornTimestamp).toJSON() });
+  /** The run ends instead of passing the letter, because later letters with its key would overtake it. @throws InvalidInput */
+  private checkAge({ bornTimestamp }: MessageExt): boolean {
+    const { settings, clock } = this.parts;
+    const isAged = settings.to === 'topic' && clock.now() - bornTimestamp > IDEMPOTENCY_TTL_MS;
+    if (!isAged || settings.allowAged || settings.dryRun) return isAged;
+    throw new InvalidInput(
+      'allowAged',
+      `the next dead letter was sent at ${new Date(bornTimestamp).toJSON()}, which is more than a day ago. Other groups of its topic may have forgotten its ` +
+        'idempotency key, and would then handle it again. To resend it anyway, set the option allowAged (--allowAged on the command line)',
+    );
   }
 
   private async redrive(message: MessageExt, progress: RedriveProgress): Promise<RedriveFate> {
@@ -138,11 +139,14 @@ export class RedriveRun {
     const { settings, routes, sender, sendTimeoutMs } = this.parts;
     const redriven = await redrivenMessage(message, settings.group, queue, routes.get(queue.brokerName));
     if (redriven === undefined) return 'unroutable';
-    if (settings.dryRun) return 'redriven';
-    await this.pace();
-    await progress.beforeSend?.();
-    // Without the signal: an aborted send would leave it unknown whether the message was stored.
-    await sender.send(redriven.payload, redriven.target, { timeoutMs: sendTimeoutMs, needsConfirmation: true });
+    const isAged = this.checkAge(message);
+    if (!settings.dryRun) {
+      await this.pace();
+      await progress.beforeSend?.();
+      // Without the signal: an aborted send would leave it unknown whether the message was stored.
+      await sender.send(redriven.payload, redriven.target, { timeoutMs: sendTimeoutMs, needsConfirmation: true });
+    }
+    if (isAged) this.agedCount += 1;
     return 'redriven';
   }
 

@@ -42,7 +42,7 @@ function Job({ job }: { job: ResendJob }) {
         )}
       </div>
       {job.unroutable > 0 && <Notice tone="warning" title={t.resend.unroutable(format.number(job.unroutable))} />}
-      {job.aged !== undefined && <Notice tone="warning" title={t.resend.aged(format.number(job.aged))} />}
+      {job.dryRun && job.aged !== undefined && <Notice tone="warning" title={t.resend.aged(format.number(job.aged))} />}
       {job.failure && (
         <Notice tone="bad" title={t.errors[job.failure.code]}>
           {job.failure.message}
