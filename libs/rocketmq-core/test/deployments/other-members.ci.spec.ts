@@ -29,7 +29,9 @@ it('leaves a topic to the lite pull consumer that subscribes to more', async () 
   for (const body of 'abcd') await producer.send({ topic: 'orders', tags: 'refunded', body });
   const bodies = new Set<string>();
   for await (const { body } of next) if (bodies.add(body.toString()).size === 4) break;
-  expect(old.assignment).toEqual([]);
+  // Each member rebalances by itself, so the old one may notice the change later.
+  await eventually(() => old.assignment.length === 0);
+  expect([...bodies].sort()).toEqual([...'abcd']);
 });
 
 it('does not give the POP retries of the group shop to a later group shop_mail', async () => {
