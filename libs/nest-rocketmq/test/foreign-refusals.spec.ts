@@ -90,3 +90,10 @@ it('sends such a result as the reply to a request', async () => {
   expect(await template.sendAndReceive('orders', 1)).toEqual({ retry: true });
   expect([await settle(), warnings]).toEqual([[], []]);
 });
+
+it('delays the retry by the backoff of the policy, unless the result has a delay', async () => {
+  const template = await start(decorators.plain, { retry: { backoff: [120_000] } }, (result: object) => result);
+  await template.sendBatch('orders', [{ retry: true }, { retry: true, delayMs: 180_000 }]);
+  await app.get(RocketMQTesting).drain();
+  expect(warnings.flatMap((text) => /redelivered in (\d+ \w+)/.exec(text)?.[1] ?? []).sort()).toEqual(['2 min', '3 min']);
+});

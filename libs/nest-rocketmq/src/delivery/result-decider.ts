@@ -5,9 +5,10 @@ import { attemptOf } from 'rocketmq-core/internal/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { asError, errorText } from '../common/errors.js';
 import { ApparentFailures } from '../listener/apparent-failure.js';
+import { isForeignFailure } from '../listener/foreign-refusal.js';
 import type { ListenerSettings } from '../listener/listener-options.js';
 import { outcomeTable, type DeliveryEnd, type RequestEnd } from '../listener/outcome-table.js';
-import { Ack, isLeaseWait, isOutcome, type Outcome, outcomeIn, Retry } from '../listener/outcome.js';
+import { Ack, exceptionOf, isLeaseWait, isOutcome, type Outcome, outcomeIn, Retry } from '../listener/outcome.js';
 import { decideFailure, outageIn } from '../listener/retry-policy.js';
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { batchOutcomes, resultOf, type CallResult, type ReturnedResult, type ThrownResult } from '../pipeline/call-result.js';
@@ -103,6 +104,8 @@ export class ResultDecider {
 
   private outcomeResult(outcome: Outcome, context: RocketMQContext, message: ReceivedMessage): DeliveryResult {
     if (isLeaseWait(outcome)) return this.leaseWaitResult(outcome, context, message);
+    if (isForeignFailure(outcome))
+      return this.failed({ outcome: this.withBackoff(outcome, message), end: 'returned Retry' }, context, message);
     if (outcome.kind !== 'ack') return this.failed({ outcome, end: endOf[outcome.kind] }, context, message);
     if (!isStopped(context)) return { outcome, end: 'returned Ack', fate: 'consumed' };
     // Returning at a rebalance or a shutdown is what a correct listener does, so only a timeout is logged.
@@ -137,14 +140,8 @@ export class ResultDecider {
   }
 
   private failureResult(context: RocketMQContext, message: ReceivedMessage, { error, end }: ThrownResult): DeliveryResult {
-    const { connection, settings } = this;
-    const policies = [settings.retry, connection.options.retry];
+    const { settings, policies, onFault } = this;
     const failed = { error, end, message, attempt: attemptOf(message) };
-    const onFault = (fault: unknown) =>
-      this.logger.error(
-        'a retry policy threw an error',
-        logStack(fault instanceof Error ? (shownError(fault).stack ?? '') : String(fault)),
-      );
     // The requester gets the error as the reply and decides whether to ask again, unless the handler wants another delivery.
     const isAnswered = this.repliesTo(message) && end !== 'threw RetryException';
     const outage = context.callState.storeOutage ?? (isAnswered ? undefined : outageIn(failed, policies, onFault));
@@ -156,6 +153,18 @@ export class ResultDecider {
     this.failures.write({ message, group: settings.group, listener: settings.name, end, error, reason: outage.cause, next });
     return { outcome: Retry(), end, fate: 'retry', error, isPaused: true, isPostponed: outage === context.callState.storeOutage };
   }
+
+  private withBackoff(retry: Outcome, message: ReceivedMessage): Outcome {
+    const failed = { error: exceptionOf(retry), end: 'returned Retry', message, attempt: attemptOf(message) } as const;
+    return decideFailure(failed, this.policies, this.onFault);
+  }
+
+  private get policies() {
+    return [this.settings.retry, this.connection.options.retry];
+  }
+
+  private readonly onFault = (fault: unknown) =>
+    this.logger.error('a retry policy threw an error', logStack(fault instanceof Error ? (shownError(fault).stack ?? '') : String(fault)));
 
   /** Logs the failure, and adds what becomes of the message. */
   private failed(result: Omit<DeliveryResult, 'fate'>, context: RocketMQContext, message: ReceivedMessage): DeliveryResult {

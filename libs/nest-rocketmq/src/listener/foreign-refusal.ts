@@ -20,11 +20,19 @@ const hasFormOfResult = (value: unknown): value is Fields =>
 const retryOf = ({ delayMs, delayLevel }: Fields): Outcome =>
   Retry({ ...(delayMs !== undefined && { delayMs }), ...(delayLevel !== undefined && { delayLevel }) });
 
+const foreignFailure = Symbol.for('nest-rocketmq.foreign-failure');
+
+/** These results are how the client's and Java's listeners report an error, so they get the `backoff` of the retry policy, as a thrown error does. */
+const failureOf = (fields: Fields): Outcome => Object.assign({ [foreignFailure]: true }, retryOf(fields));
+
+export const isForeignFailure = (outcome: Outcome): boolean => foreignFailure in outcome;
+
 function refusalIn(value: unknown, isReply: boolean): Outcome | undefined {
-  if (!isReply && JAVA_RETRIES.includes(value)) return Retry();
+  if (!isReply && JAVA_RETRIES.includes(value)) return failureOf({});
   if (!isClone(value) && (isReply || !hasFormOfResult(value))) return undefined;
   if (value.kind === 'reject' || value.deadLetter === true) return Reject(value.reason);
-  return value.kind === 'retry' || value.retry === true || value.ackIndex === -1 ? retryOf(value) : undefined;
+  if (value.kind === 'retry') return retryOf(value);
+  return value.retry === true || value.ackIndex === -1 ? failureOf(value) : undefined;
 }
 
 /**
@@ -39,5 +47,5 @@ export function withForeignRefusals(result: unknown, { response, payloads }: Pic
     return result.some((one) => refusalIn(one, false)) ? result.map((one: unknown) => refusalIn(one, false) ?? one) : result;
   if (!hasFormOfResult(result)) return result;
   const { ackIndex } = result;
-  return typeof ackIndex === 'number' ? payloads.map((_, at) => (at <= ackIndex ? Ack : retryOf(result))) : result;
+  return typeof ackIndex === 'number' ? payloads.map((_, at) => (at <= ackIndex ? Ack : failureOf(result))) : result;
 }
