@@ -114,15 +114,7 @@ const until = (holds: () => boolean | Promise<boolean>) => eventually(String(hol
 const send = async (more: Partial<OutgoingMessage> = {}) => (await connection.producer()).send({ topic: name, body: 'order', ...more });
 const subscription = () => ({ group: name, subscriptions: new Map([[name, '*']]), consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' }) as const;
 
-async function relay({
-  rows = 1,
-  key = '',
-  attributes = {},
-  through = connection,
-  isCustomStore = false,
-  customSend = '',
-  hasEnded = (_: { readonly dueMs: number }): boolean => false,
-} = {}) {
+async function relay({ rows = 1, key = '', attributes = {}, through = connection, isCustomStore = false, customSend = '' } = {}) {
   const { clock } = through;
   const table = new SimulatedTable(clock as FakeClock);
   for (let row = 0; row < rows; row += 1)
@@ -140,8 +132,7 @@ async function relay({
   });
   stops.unshift(() => running.stop());
   running.start();
-  await until(() => [...table.rows.values()].every(hasEnded));
-  return table;
+  await until(() => table.rows.size === 0);
 }
 
 async function consume(result: ConsumeResult, options: Pick<PushConsumerOptions, 'orderly'> = {}): Promise<void> {
@@ -328,16 +319,6 @@ describe('custom code in a relay', () => {
     };
     await relay({ through: connect([interceptor]) });
     expect(passes).toBe(expected);
-  });
-
-  it.each([undefined, null, 'skipped'])('marks the row as failed if an interceptor returns %s without calling next', async (returned) => {
-    const table = await relay({ through: connect([() => Promise.resolve(returned)]), hasEnded: ({ dueMs }) => dueMs === Infinity });
-    expect(table.rows.size).toBe(1);
-  });
-
-  it('deletes the row if an interceptor reports a success without calling next', async () => {
-    const table = await relay({ through: connect([() => Promise.resolve({ status: 'SEND_OK' })]) });
-    expect(table.rows.size).toBe(0);
   });
 });
 

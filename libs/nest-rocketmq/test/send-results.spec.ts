@@ -174,6 +174,7 @@ describe('a send that fails without throwing', () => {
     ['delayed-batch', (topic) => void template.sendBatch(topic, [1, 2], { delayMs: 1000 })],
     ['refused-send', (topic) => void template.send(topic, Promise.resolve(1))],
     ['refused-oneway', (topic) => void template.sendOneway(topic, Promise.resolve(1))],
+    ['refused-half', (destination) => void template.sendInTransaction({ destination, payload: Promise.resolve(1) })],
     ['ignored-event', (topic) => client.emit(topic, 1)],
     ['abandoned-event', (topic) => client.emit(topic, 1).subscribe().unsubscribe()],
     ['refunds', (destination) => template.sendInTransaction({ destination, payload: 1 })],

@@ -3,20 +3,20 @@ import { isInvalidInput, isSendFailed } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { withExcusedRejection } from '../common/excused-rejection.js';
 import { WatchedPromise } from '../common/watched-promise.js';
-import type { ParsedDestination } from './destination.js';
 
 const isReportable = (error: unknown): boolean => isInvalidInput(error) || (isSendFailed(error) && error.results !== undefined);
 
+/** Accepts a destination or a transactional message. It may be invalid, which can be the very reason for the refusal. */
+function nameOf(given: unknown): string {
+  if (typeof given !== 'object' || given === null) return String(given);
+  return 'destination' in given ? nameOf(given.destination) : String((given as { readonly topic?: unknown }).topic);
+}
+
 /** Logs a refused message or a failed batch that nobody awaits, instead of ending the process with an unhandled rejection. */
-export function reportedIfUnawaited<T>(
-  sent: Promise<T>,
-  connection: RocketMQConnection,
-  destination: string | ParsedDestination,
-): Promise<T> {
+export function reportedIfUnawaited<T>(sent: Promise<T>, connection: RocketMQConnection, destination: unknown): Promise<T> {
   const report = (error: unknown) => {
     if (!isReportable(error)) return false;
-    const name = typeof destination === 'string' ? destination : String((destination as ParsedDestination | undefined)?.topic);
-    connection.unwrap().failedSends.report('a send has failed; await it to handle the error', name, error);
+    connection.unwrap().failedSends.report('a send has failed; await it to handle the error', nameOf(destination), error);
     return true;
   };
   // An instrumenting proxy awaits every result, which hides whether the application does.

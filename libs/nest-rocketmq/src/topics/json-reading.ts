@@ -9,8 +9,8 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    // V8's message may quote the body, which must not reach a log, so the error is not kept as a cause.
     const position = /JSON at position (\d+)(?: \(line \d+ column \d+\))?$/.exec((error as Error).message)?.[1];
+    // eslint-disable-next-line preserve-caught-error -- V8's message may quote the body, which must not reach a log
     throw new SyntaxError(`the body is not valid JSON${position === undefined ? '' : ` at position ${position}`}`);
   }
 }
@@ -33,19 +33,23 @@ function hasLongDigits(text: string): boolean {
 
 const isUnsafe = (value: unknown): boolean => typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
 
+/** Looks at a number, and postpones an object. */
+function isUnsafeMember(value: unknown, pending: object[]): boolean {
+  if (typeof value !== 'object' || value === null) return isUnsafe(value);
+  pending.push(value);
+  return false;
+}
+
+function hasUnsafeMember(object: object, pending: object[]): boolean {
+  if (Array.isArray(object)) return object.some((value) => isUnsafeMember(value, pending));
+  for (const key in object) if (isUnsafeMember(object[key as keyof object], pending)) return true;
+  return false;
+}
+
 /** Does not recurse, because JSON.parse accepts any depth. */
 function hasUnsafeNumber(payload: unknown): boolean {
-  const pending = [[payload] as object];
-  const check = (value: unknown) => {
-    if (typeof value !== 'object' || value === null) return isUnsafe(value);
-    pending.push(value);
-    return false;
-  };
-  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-    if (Array.isArray(next)) {
-      if (next.some(check)) return true;
-    } else for (const key in next) if (check(next[key as keyof object])) return true;
-  }
+  const pending: object[] = [[payload]];
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) if (hasUnsafeMember(next, pending)) return true;
   return false;
 }
 
