@@ -6,8 +6,8 @@
  */
 export type InnerKind = 'ambient' | 'callback' | 'manual';
 
-/** A change is only `possible` after a stored procedure, whose result does not tell whether it has written. */
-export type RowChange = 'none' | 'possible' | 'certain';
+/** A stored procedure counts as a change, because its result does not tell whether it has written. */
+export type RowChange = 'none' | 'some';
 
 /** A transaction that the application has begun inside the real one. */
 export class InnerTransaction {

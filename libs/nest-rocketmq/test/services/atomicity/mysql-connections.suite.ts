@@ -103,18 +103,17 @@ export function mysqlConnections(world: World, url: () => string): void {
       expect(await service.effects()).toEqual([1, 2, 4]);
     });
 
-    it('only warns about such a rollback after a stored procedure, which may not have written', async () => {
+    it('refuses such a rollback after a stored procedure, but undoes that procedure after a single BEGIN', async () => {
       const { service, play } = await start();
-      await world.execute('CREATE PROCEDURE only_reads() SELECT 1');
-      const call = 'CALL only_reads()';
-      await play('SET autocommit = 0', call, 'ROLLBACK', 'SET autocommit = 1', insert(1));
-      await play('BEGIN', call, 'BEGIN', 'ROLLBACK', insert(2));
-      expect(service.warnings).toEqual([expect.stringContaining('Open each transaction with one BEGIN')]);
-      await expect(play('SET autocommit = 0', insert(3), call, 'ROLLBACK', 'SET autocommit = 1')).rejects.toThrow('rollback');
-      expect(await service.effects()).toEqual([1, 2]);
+      await world.execute(`CREATE PROCEDURE writes_one() ${insert(1)}`);
+      const call = 'CALL writes_one()';
+      await expect(play('SET autocommit = 0', call, 'ROLLBACK', 'SET autocommit = 1')).rejects.toThrow('with one BEGIN');
+      await expect(play('BEGIN', call, 'BEGIN', 'ROLLBACK')).rejects.toThrow('with one BEGIN');
+      await play('BEGIN', call, 'ROLLBACK', insert(2));
+      expect([await service.effects(), service.warnings]).toEqual([[2], []]);
     });
 
-    it('does not warn about code that restores the default isolation level of its session', async () => {
+    it('accepts code that restores the default isolation level of its session', async () => {
       const { service, play } = await start({ isolationLevel: 'READ COMMITTED' });
       await play(...['READ UNCOMMITTED', 'REPEATABLE READ'].map((level) => `SET SESSION TRANSACTION ISOLATION LEVEL ${level}`));
       expect(service.warnings).toEqual([]);
@@ -123,10 +122,28 @@ export function mysqlConnections(world: World, url: () => string): void {
     it.each([
       ['SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE', "Set isolationLevel: 'SERIALIZABLE'"],
       ['LOCK TABLES effects WRITE', 'FOR UPDATE'],
-    ])('warns that %s does not protect the transaction', async (text, remedy) => {
-      const { service, play } = await start();
-      await play('SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ', text);
-      expect(service.warnings).toEqual([expect.stringContaining(remedy)]);
+    ])('refuses %s, which would not protect the transaction', async (text, remedy) => {
+      const { service, database, pool, play } = await start();
+      await expect(play(text, insert(1))).rejects.toThrow(remedy);
+      const ignoring = () =>
+        pool
+          .query(text)
+          .catch(String)
+          .then(() => pool.query(insert(2)));
+      await expect(database.transaction(ignoring)).rejects.toThrow(remedy);
+      expect(await service.effects()).toEqual([]);
+    });
+
+    it('accepts a SERIALIZABLE session in a transaction of that level, and LOCK TABLES in database.outside', async () => {
+      const { service, database, pool, play } = await start({ isolationLevel: 'SERIALIZABLE' });
+      const locking = async () => {
+        const connection = await pool.getConnection();
+        for (const text of ['LOCK TABLES effects WRITE', insert(2), 'UNLOCK TABLES']) await connection.query(text);
+        connection.release();
+      };
+      await play('SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE', insert(1));
+      await database.transaction(() => database.outside(locking));
+      expect([await service.effects(), service.warnings]).toEqual([[1, 2], []]);
     });
 
     it('keeps the isolation level after a statement with an implicit commit', async () => {
