@@ -8,6 +8,7 @@ import { pgConnection, surviveLostConnections, type PgDriverClient } from './pg.
 import { hasMethods, override, poolOf, wrapMethod, type DriverPool, type Method } from './pools.js';
 import { watchPoolStatements } from './statement-watch.js';
 import { watchedPool } from './watched-pools.js';
+import { deferHooks, findHooks, HOOKS_NOT_FOUND } from './typeorm-transactional-hooks.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { NoInfer } from 'rocketmq-core/internal/base';
@@ -302,12 +303,19 @@ export function typeOrmTransactionalAdapter<
   // Nested contexts of that package share one store, so only a context from before all of them can leave the transaction.
   const atStartup = AsyncLocalStorage.snapshot();
   const { guard, ...adapter } = typeOrmAdapter<Manager>(dataSource);
+  const hooks = findHooks(runInTransaction);
   const transparent: DatabaseAdapter<Manager> = {
     ...adapter,
     current,
-    guard: guard && { ...guard, suspend: (work) => atStartup(work) },
-    warning:
-      'the hooks of typeorm-transactional, such as runOnTransactionCommit, run before an idempotent listener or database.transaction has committed. Use database.afterCommit() there instead',
+    guard: guard && {
+      ...guard,
+      suspend: (work) => atStartup(work),
+      intercept(find, watch) {
+        guard.intercept(find, watch);
+        if (hooks !== undefined) deferHooks(dataSource.manager, find, hooks);
+      },
+    },
+    ...(hooks === undefined && { warning: HOOKS_NOT_FOUND }),
   };
   return {
     ...transparent,
