@@ -118,7 +118,7 @@ const printDeadLetter = defineCommand({
   },
 });
 
-function noteAged({ output }: Session, count: number | undefined, isAllowed: boolean): void {
+function noteAged({ output }: Session, count: number | undefined, isAllowed = false): void {
   if (count === undefined || isAllowed) return;
   output.note(`${count} of the messages ${count === 1 ? 'is' : 'are'} more than a day old, so resending needs --allowAged`);
 }

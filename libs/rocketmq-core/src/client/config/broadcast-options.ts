@@ -36,7 +36,8 @@ export interface BroadcastOptions {
 const models: ReadonlySet<string> = new Set<MessageModel>(['CLUSTERING', 'BROADCASTING']);
 
 /** @throws InvalidInput */
-export function broadcastSettings({ messageModel = 'CLUSTERING', onDropped, localOffsetStoreDir, locksOffsets = false }: BroadcastOptions) {
+export function broadcastSettings(options: BroadcastOptions) {
+  const { messageModel = 'CLUSTERING', onDropped, localOffsetStoreDir, locksOffsets = false } = options;
   if (!models.has(messageModel)) throw new InvalidInput('messageModel', `${String(messageModel)} is not a valid message model`);
   return {
     messageModel,
