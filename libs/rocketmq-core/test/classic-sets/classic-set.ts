@@ -15,7 +15,7 @@ import {
   UpdateConsumerOffset,
 } from '../../src/protocol/index.js';
 import { route, systemNetwork, type Network } from '../../src/remoting/index.js';
-import { NodeFileSystem, SystemClock, type Logger } from '../../src/runtime/index.js';
+import { silentLogger, NodeFileSystem, SystemClock, type Logger } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { BrokerFixture, heartbeatOf } from '../broker/broker-fixture.js';
 
@@ -150,7 +150,7 @@ export class ClassicSet {
   }
 
   async client(options: Partial<ClientOptions> = {}): Promise<ClientInstance> {
-    const client = new ClientInstance({ namesrvAddr: this.nameServer.address, ...options });
+    const client = new ClientInstance({ logger: silentLogger, namesrvAddr: this.nameServer.address, ...options });
     this.clients.push(client);
     await client.start();
     return client;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { Broker, type BrokerConfig } from '../../src/broker/index.js';
 import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { NameServer, type NameServerOptions, type NamesrvConfig } from '../../src/namesrv/index.js';
+import { silentLogger } from '../../src/runtime/index.js';
 
 const SEGMENT_SIZE = 4 * 1024 * 1024;
 
@@ -66,7 +67,7 @@ export class Cluster {
   }
 
   async client(options: Partial<ClientOptions> = {}): Promise<ClientInstance> {
-    const client = new ClientInstance({ namesrvAddr: this.namesrvAddr, ...options });
+    const client = new ClientInstance({ logger: silentLogger, namesrvAddr: this.namesrvAddr, ...options });
     this.clients.push(client);
     await client.start();
     return client;

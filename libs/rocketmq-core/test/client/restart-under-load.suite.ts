@@ -1,4 +1,5 @@
 import { ClientInstance, type Producer } from '../../src/client/index.js';
+import { silentLogger } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';
 
 const KEYS = ['a', 'b', 'c'];
@@ -54,7 +55,7 @@ interface Servers {
 
 /** Restarts the servers while sends are in flight, and expects that none fails, is lost or overtakes another of its key. */
 export async function expectSendsToOutlast(servers: Servers, topic: string): Promise<void> {
-  const client = new ClientInstance({ namesrvAddr: servers.namesrvAddr });
+  const client = new ClientInstance({ logger: silentLogger, namesrvAddr: servers.namesrvAddr });
   try {
     await client.start();
     await client.admin().topics.createOrUpdate({ topic, readQueueNums: 2, writeQueueNums: 2 });

@@ -1,4 +1,5 @@
 import { ClientInstance, isSendFailed, type SendResult } from '../../src/client/index.js';
+import { silentLogger } from '../../src/runtime/index.js';
 import { Auditor, pause } from '../faults/auditor.js';
 import { History, nothingFound } from '../checkers/checkers.js';
 import { DueTimes } from '../checkers/due-times.js';
@@ -40,7 +41,7 @@ export class MixedLoad implements Load {
   private isSending = true;
 
   constructor(namesrvAddr: string) {
-    this.client = new ClientInstance({ namesrvAddr });
+    this.client = new ClientInstance({ logger: silentLogger, namesrvAddr });
   }
 
   async start(watch: SetWatch): Promise<void> {

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
+import { silentLogger } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { Auditor } from '../faults/auditor.js';
 
@@ -32,7 +33,7 @@ export class SetWatch {
     { namesrvAddr, controllerAddr }: { namesrvAddr: string; controllerAddr: string },
     login: Login = {},
   ): Promise<SetWatch> {
-    const client = new ClientInstance({ namesrvAddr, ...login });
+    const client = new ClientInstance({ logger: silentLogger, namesrvAddr, ...login });
     await client.start();
     return new SetWatch(client, controllerAddr);
   }

@@ -78,7 +78,7 @@ interface NewTopic {
 }
 
 export async function createTopic(namesrvAddr: string, { topic, queues }: NewTopic, isOver: () => boolean): Promise<void> {
-  const client = new ClientInstance({ namesrvAddr });
+  const client = new ClientInstance({ logger: silentLogger, namesrvAddr });
   await client.start();
   await insist(() => client.admin().topics.createOrUpdate({ topic, readQueueNums: queues, writeQueueNums: queues }), isOver);
   await client.shutdown(0);

@@ -1,6 +1,7 @@
 import { ClientInstance, isSendFailed, type Producer } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { dlqTopic, type MessageExt } from '../../src/protocol/index.js';
+import { silentLogger } from '../../src/runtime/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
 import type { SeededRandom } from '../../testing/index.js';
 import { Auditor, insist, pause } from './auditor.js';
@@ -90,7 +91,7 @@ export class RetryRun {
     const port = await freeListenPort();
     const auditor = new Auditor(`127.0.0.1:${port}`);
     this.lives.begin(this.options.brokerPoints, (deadly) => this.broker(port, deadly));
-    const client = new ClientInstance({ namesrvAddr: this.nameServer.address, pollNameServerIntervalMs: 1000 });
+    const client = new ClientInstance({ logger: silentLogger, namesrvAddr: this.nameServer.address, pollNameServerIntervalMs: 1000 });
     await client.start();
     try {
       await this.createGroup(client);
