@@ -35,12 +35,12 @@ class Mails {
 describe('the guide for users of @nestjs/event-emitter', () => {
   let testing: RocketMQTesting;
   let apps: TestingModule[];
-  let errors: Arrivals<string>;
+  let warnings: Arrivals<string>;
 
   beforeEach(async () => {
     Logger.overrideLogger(false);
     testing = await RocketMQTesting.start({ topics: ['events'] });
-    [apps, errors] = [[], new Arrivals()];
+    [apps, warnings] = [[], new Arrivals()];
   });
 
   afterEach(async () => {
@@ -52,7 +52,7 @@ describe('the guide for users of @nestjs/event-emitter', () => {
     const imports = [RocketMQTestingModule.forRoot({ testing, standInDatabase: true })];
     const ignore = () => undefined;
     const app = await Test.createTestingModule({ imports, providers: [EventEmitter2, ...listeners] })
-      .setLogger({ log: ignore, warn: ignore, error: (text: string) => errors.add(text) })
+      .setLogger({ log: ignore, error: ignore, warn: (text: string) => warnings.add(text) })
       .compile();
     apps.push(await app.init());
     return { app, emitter: app.get(EventEmitter2) };
@@ -111,15 +111,16 @@ describe('the guide for users of @nestjs/event-emitter', () => {
     };
     let servers = await EmbeddedRocketMQ.start(options);
     const { namesrvAddr } = servers;
-    const imports = [RocketMQModule.forRoot({ namesrvAddr, ensureTopics: 'create', waitForBrokerMs: 60_000 })];
+    const imports = [RocketMQModule.forRoot({ namesrvAddr, ensureTopics: 'create' })];
     const app = await Test.createTestingModule({ imports, providers: [EventEmitter2, Audit] }).compile();
     try {
       app.useLogger(false);
       await app.init();
       await servers.onApplicationShutdown();
-      const emitted = app.get(EventEmitter2).emitAsync('user.created', 1);
+      app.get(EventEmitter2).emit('user.created', 1);
+      await expect(app.get(EventEmitter2).emitAsync('user.created', 2)).rejects.toMatchObject({ retriable: true });
       servers = await EmbeddedRocketMQ.start(options);
-      await Promise.all([emitted, app.get(Audit).events.atLeast(1)]);
+      await app.get(Audit).events.atLeast(1);
       expect(app.get(Audit).events.items).toEqual([1]);
     } finally {
       await app.close();
@@ -131,8 +132,8 @@ describe('the guide for users of @nestjs/event-emitter', () => {
   it('logs a failure of emit, and rejects a failed emitAsync', async () => {
     const { emitter } = await start();
     emitter.emit('order.created', 1n);
-    await errors.atLeast(1);
-    expect(errors.items).toEqual([expect.stringMatching(/^order\.created may be lost: .*BigInt/)]);
+    await warnings.atLeast(1);
+    expect(warnings.items).toEqual([expect.stringMatching(/^failed to send an event/)]);
     await expect(emitter.emitAsync('order.created', 1n)).rejects.toThrow('BigInt');
   });
 

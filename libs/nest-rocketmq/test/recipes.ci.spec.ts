@@ -110,14 +110,15 @@ describe('the recipes', () => {
     await testing.stop();
   });
 
-  it('run: a changed payload is sent as given, and arrives in its new form', async () => {
+  it('run: a changed payload is sent in its given form, and arrives in its new form', async () => {
     const imports = [RocketMQTestingModule.forRoot({ topics: ['payments'] })];
     const app = await (await Test.createTestingModule({ imports, providers: [Ledger] }).compile()).init();
     const payloads = [
       { id: 'old', euros: 19.99 },
-      { id: 'new', cents: 500, note: 'not in the schema' },
+      { id: 'new', cents: 500 },
     ];
-    for (const payload of payloads) await app.get(RocketMQTemplate).send(topics.paid, payload, { shardingKey: 'all' });
+    const annotated = payloads.map((payload) => ({ ...payload, note: 'not in the schema' }));
+    for (const payload of annotated) await app.get(RocketMQTemplate).send(topics.paid, payload, { shardingKey: 'all' });
     const testing = app.get(RocketMQTesting);
     await testing.drain();
     expect((await testing.published('payments')).map(({ payload }) => payload)).toEqual(payloads);

@@ -76,7 +76,7 @@ async function warningsWith(silencedWarnings: Names): Promise<string[]> {
     await app.listen();
     const template = app.get(RocketMQTemplate);
     await template.send('refunds', '{"id":1}');
-    await template.send('parcels', { id: 2 ** 60 });
+    await template.send('parcels', { id: 2 });
     await template.send(secrets, 'hello');
     const sendInOrder = () => template.send('parcels', 1, { shardingKey: 'a' });
     await app.get(RocketMQDatabase).transaction(sendInOrder);
@@ -97,7 +97,6 @@ describe('the option silencedWarnings', () => {
     const expected: Names = [
       'foreign-reply',
       'json-payload',
-      'large-integers',
       'literal-pattern',
       'missing-sharding-key',
       'missing-topic',

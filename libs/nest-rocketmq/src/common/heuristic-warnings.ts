@@ -7,7 +7,6 @@ const NAMES = [
   'event-reply',
   'foreign-reply',
   'json-payload',
-  'large-integers',
   'literal-pattern',
   'missing-idempotency-key',
   'missing-sharding-key',

@@ -28,6 +28,6 @@ export function refuseMistakenOptions(
 }
 
 /** Refuses the mistaken options, and warns of the unrelated ones. @throws InvalidInput */
-export function warnAboutUnknown(owner: string, options: object, known: readonly string[], meant: Readonly<Record<string, string>>): void {
+export function checkOptionNames(owner: string, options: object, known: readonly string[], meant: Readonly<Record<string, string>>): void {
   for (const name of refuseMistakenOptions(owner, options, known, meant)) new Logger(owner).warn(`ignoring the unknown option ${name}`);
 }

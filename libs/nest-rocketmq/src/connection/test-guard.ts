@@ -1,12 +1,7 @@
 // A connection that an application creates itself knows nothing of Nest's container, so the testing module reaches it through `globalThis`.
-import { performance } from 'node:perf_hooks';
 import type { ClientInstance } from 'rocketmq-core/client';
 
 type LookUp = (topic: string) => Promise<unknown>;
-
-/** `holder` is the object that the application may keep: the connection itself, or its RocketMQClient. */
-export const originOf = (holder: object) => ({ holder, createdMs: performance.now(), stack: String(new Error().stack) });
-export type Origin = ReturnType<typeof originOf>;
 
 interface TestBroker {
   readonly connectionOptions: { readonly watchApplication?: unknown };
@@ -27,19 +22,16 @@ export const runningTests = (): RunningTests =>
 
 /** Decides whether a connection may use a name server. It allows everything unless a test is running. */
 export class TestGuard {
-  /** Undefined for a connection of RocketMQModule, which has been moved or belongs to another application. */
-  origin: Origin | undefined;
+  /** A connection of RocketMQModule has been moved to a test broker, or belongs to another application. */
+  isOfModule = false;
   /** Outlasts its application, because a connection that starts in the background keeps trying. */
   private isInTest = false;
 
-  constructor(private readonly connection: { unwrap(): ClientInstance }) {
-    this.origin = originOf(connection);
-  }
+  constructor(private readonly connection: { unwrap(): ClientInstance }) {}
 
   async receives(lookUp: LookUp, address: string): Promise<boolean> {
     const { brokers, applications } = runningTests();
-    const { origin, connection } = this;
-    if ([...brokers].some((broker) => broker.admits(address, connection.unwrap())) || origin === undefined) return true;
+    if ([...brokers].some((broker) => broker.admits(address, this.connection.unwrap())) || this.isOfModule) return true;
     this.isInTest ||= applications.size > 0;
     if (!this.isInTest) return true;
     for (const broker of brokers) if (await broker.receives(lookUp)) return true;

@@ -72,14 +72,10 @@ export class PullReceivers {
   }
 }
 
-export async function pulledPayload<T>(
-  message: ReceivedMessage,
-  codec: Codec,
-  { roundedNumbers }: RocketMQConnection,
-): Promise<PulledPayload<T>> {
+export async function pulledPayload<T>(message: ReceivedMessage, codec: Codec): Promise<PulledPayload<T>> {
   if (message.undecodable !== undefined) return { payload: undefined, undecodable: message.undecodable, message };
   try {
-    return { payload: roundedNumbers.check(await codec.decode(message.body, message), message) as T, undecodable: undefined, message };
+    return { payload: (await codec.decode(message.body, message)) as T, undecodable: undefined, message };
   } catch (error) {
     return { payload: undefined, undecodable: asError(error), message };
   }

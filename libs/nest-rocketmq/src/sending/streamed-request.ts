@@ -26,7 +26,7 @@ export async function streamedRequest(
   const codec = codecOf(destination, options, connection);
   const emit = async (reply: ReplyMessage, isLast: boolean) => {
     const value: unknown = reply.properties.has(EMPTY_PROPERTY) ? undefined : await (codec.reply ?? codec).decode(reply.body, reply);
-    await onValue(connection.roundedNumbers.check(value, destination), isLast);
+    await onValue(value, isLast);
   };
 
   const sequence = new ReplySequence();

@@ -7,7 +7,6 @@ import {
   Ack,
   Idempotent,
   rawCodec,
-  Retry,
   ROCKETMQ_TRANSPORT,
   RocketMQDeadLetters,
   RocketMQListener,
@@ -87,12 +86,6 @@ describe('the setup of the modules', () => {
     expect(linesWith('the lag is 0')).toEqual([]);
   });
 
-  it('names an error code in a policy that compares only classes', async () => {
-    const retry = { retryOn: ['ECONNREFUSED', 'TypeError'], pauseOn: ['ETIMEDOUT'] };
-    await start({ imports: [RocketMQTestingModule.forRoot({ testing, options: { retry } })] });
-    expect(linesWith('not their codes')).toEqual([expect.stringContaining('retryOn contains ECONNREFUSED, but')]);
-  });
-
   it('does not warn about a correct setup', async () => {
     await templateOf([Shipping]);
     expect(linesWith('forRoot')).toEqual([]);
@@ -168,28 +161,6 @@ describe('a return value that looks like a failure', () => {
     await testing.drain();
     const named = linesWith('counts as a success').map((line) => /Billing.bill returned (.*?),/.exec(line)?.[1]);
     expect(named.sort()).toEqual(['an array that contains an error or false', 'an error', 'false']);
-  });
-
-  it("names the results of the client's listeners and a copied outcome, and consumes the messages", async () => {
-    const values = [
-      { retry: true, delayMs: 5 },
-      { retry: true },
-      { deadLetter: true },
-      'RECONSUME_LATER',
-      JSON.parse(JSON.stringify(Retry())) as object,
-      { retry: false },
-    ];
-    class Billing {
-      @RocketMQListener({ topic: 'refunds', group: 'foreign', selector: { tag: 'foreign' }, consumeFrom: 'first' })
-      bill(index: unknown) {
-        return values[Number(index)];
-      }
-    }
-    await (await templateOf([Billing])).sendBatch('refunds:foreign', [...values.keys()]);
-    await testing.drain();
-    const named = linesWith('counts as a success').map((line) => /Billing.bill returned (.*?),/.exec(line)?.[1]);
-    expect(named.sort()).toEqual(["'RECONSUME_LATER'", 'a copy of Retry or Reject', '{ deadLetter: true }', '{ retry: true }']);
-    expect(linesWith('will be redelivered')).toEqual([]);
   });
 
   it('accepts false as the reply to a request', async () => {
@@ -268,39 +239,36 @@ describe('a listener that can never run', () => {
     *csv() {
       yield 'done';
     }
-    @RocketMQListener({ topic: 'mails', group: 'pdf' })
-    async *pdf() {
+  }
+  @Controller()
+  class Served {
+    @onEvent('mails', ROCKETMQ_TRANSPORT, { group: 'xml' })
+    async *xml() {
       yield await Promise.resolve('done');
     }
-    @onEvent('mails', ROCKETMQ_TRANSPORT, { group: 'xml' })
-    *xml() {
-      yield 'done';
-    }
   }
-  const namesWith = (text: string) => linesWith(text).map((line) => line.split(' ')[0]);
+  const refusalOf = async (metadata: ModuleMetadata) => {
+    const module = await Test.createTestingModule({ imports: [connected()], ...metadata }).compile();
+    return module.init().then(() => module.close(), String);
+  };
 
-  it('is named at startup if it is a generator on a provider or in the registry', async () => {
-    const registry = (await start({ imports: [connected()], providers: [Exports] })).get(RocketMQListenerRegistry);
+  it('is refused if it is a generator on a provider or in the registry', async () => {
+    expect(await refusalOf({ providers: [Exports] })).toContain('Exports.csv is a generator');
+    const registry = (await start({ imports: [connected()] })).get(RocketMQListenerRegistry);
     const handler = function* () {
       yield 'done';
     };
-    await registry.register({ id: 'late', topic: 'mails', group: 'late', handler });
-    expect(namesWith('is a generator')).toEqual(['Exports.csv', 'Exports.pdf', 'late']);
+    await expect(registry.register({ id: 'late', topic: 'mails', group: 'late', handler })).rejects.toThrow('late is a generator');
   });
 
-  it('is named at startup if it is a generator on a controller', async () => {
-    @Controller()
-    class Served extends Exports {}
-    const logger = { log: note, warn: note, error: note };
-    const module = await Test.createTestingModule({ imports: [connected()], controllers: [Served] })
-      .setLogger(logger)
-      .compile();
+  it('is refused if it is a generator on a controller', async () => {
+    const module = await Test.createTestingModule({ imports: [connected()], controllers: [Served] }).compile();
     const microservice = module.createNestMicroservice({ strategy: module.get(RocketMQServer) });
-    await microservice.listen().finally(() => microservice.close());
-    expect(namesWith('is a generator')).toEqual(['Exports.csv', 'Exports.pdf', 'Served.xml']);
+    await expect(microservice.listen()).rejects.toThrow('Served.xml is a generator');
+    await microservice.close().catch(() => undefined);
   });
 
-  it("is named at startup if a provider has one of Nest's decorators for this transport", async () => {
+  it("is refused if a provider has one of Nest's decorators for this transport", async () => {
     class Subscribers {
       @onEvent('mails', ROCKETMQ_TRANSPORT)
       byTransport() {
@@ -322,7 +290,7 @@ describe('a listener that can never run', () => {
         return Ack;
       }
     }
-    await start({ imports: [connected()], providers: [Subscribers, Shared], controllers: [Shared] });
-    expect(namesWith('only on controllers')).toEqual(['Subscribers.byTransport', 'Subscribers.byGroup']);
+    const refusal = await refusalOf({ providers: [Subscribers, Shared], controllers: [Shared] });
+    expect(refusal?.match(/\S+(?= would not consume)/g)).toEqual(['Subscribers.byTransport', 'Subscribers.byGroup']);
   });
 });

@@ -1,6 +1,13 @@
 // src/events.ts
-import { Injectable, Logger } from '@nestjs/common';
-import { RocketMQListener, RocketMQTemplate, type Codec } from 'nest-rocketmq';
+import { Injectable } from '@nestjs/common';
+import {
+  RocketMQClient,
+  RocketMQConnection,
+  RocketMQListener,
+  RocketMQRecord,
+  type Codec,
+} from 'nest-rocketmq';
+import { lastValueFrom } from 'rxjs';
 
 // Plain JSON would turn dates into strings.
 function markDate(this: Record<string, unknown>, key: string, value: unknown) {
@@ -29,16 +36,22 @@ export function OnEvent(events: string | string[], group: string) {
 
 @Injectable()
 export class EventEmitter2 {
-  constructor(private readonly template: RocketMQTemplate) {}
+  private readonly client: RocketMQClient;
 
-  async emitAsync(event: string, payload?: unknown) {
-    await this.template.send('events', payload, { tag: event, codec });
+  constructor(connection: RocketMQConnection) {
+    this.client = new RocketMQClient({ connection });
   }
 
-  // Callers do not await this method, so it must not reject.
   emit(event: string, payload?: unknown) {
-    this.emitAsync(event, payload).catch((error: unknown) =>
-      Logger.error(`${event} may be lost: ${String(error)}`, 'Events'),
-    );
+    this.send(event, payload);
+  }
+
+  async emitAsync(event: string, payload?: unknown) {
+    await lastValueFrom(this.send(event, payload));
+  }
+
+  private send(tag: string, payload: unknown) {
+    const record = new RocketMQRecord(payload, { codec });
+    return this.client.emit({ topic: 'events', tag }, record);
   }
 }
