@@ -100,7 +100,6 @@ describe('the option silencedWarnings', () => {
       'literal-pattern',
       'missing-sharding-key',
       'missing-topic',
-      'mixed-ordering',
       'mixed-sharding-keys',
       'ordinary-send',
       'other-transports',

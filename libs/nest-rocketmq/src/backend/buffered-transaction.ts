@@ -1,15 +1,12 @@
 // What the backends without savepoints share. Their sends and hooks wait in memory, so that those of an inner transaction can be undone alone.
-import { Logger } from '@nestjs/common';
 import type { Clock } from 'rocketmq-core/client';
 import { bindToCaller, type DatabaseScope } from '../common/async-storages.js';
-import { outsideUnjoined } from '../connection/send-scope.js';
+import { outsideOwn } from '../connection/send-scope.js';
 import { TransactionEndedError } from '../common/errors.js';
 import type { OutboxMessage } from '../outbox/outbox-store.js';
-import { causeText } from '../supervision/driver-errors.js';
-import { runEndHooks, type EndHook } from '../unit-of-work/end-hooks.js';
+import { logHookError, runEndHooks, type EndHook } from '../unit-of-work/end-hooks.js';
 import { TransactionState, type Phase } from '../unit-of-work/transaction-state.js';
 import { turnAssigner } from '../unit-of-work/unit-of-work.js';
-import { logText } from '../common/log-text.js';
 
 /** A transaction, or an inner transaction within it. */
 export interface BufferedLevel<Transaction = BufferedTransaction> {
@@ -52,9 +49,7 @@ export abstract class BufferedTransaction {
   }
 
   keepOpen<T>(write: Promise<T>): Promise<T> {
-    // Work that has already returned cannot have handled the error.
-    void write.catch((error: unknown) => (this.state.hasReturned ? this.fail(error) : undefined)).then(this.state.hold());
-    return write;
+    return this.state.keepOpen(write);
   }
 
   assertOpen(level?: BufferedLevel): void {
@@ -88,7 +83,7 @@ export abstract class BufferedUnitOfWork<Level extends BufferedLevel> {
   async afterCompletion(work: EndHook): Promise<void> {
     const { open } = this;
     if (open?.transaction.hooks === undefined) await this.outside(() => Promise.resolve(work(open === undefined)));
-    else open.transaction.hooks.push(bindToCaller((isCommitted) => outsideUnjoined(() => work(isCommitted && isKept(open)))));
+    else open.transaction.hooks.push(bindToCaller((isCommitted) => outsideOwn(() => work(isCommitted && isKept(open)))));
   }
 
   /** The level of the calling code, unless its transaction has committed. */
@@ -100,7 +95,6 @@ export abstract class BufferedUnitOfWork<Level extends BufferedLevel> {
   protected async runHooks(transaction: BufferedTransaction, clock: Clock, waitMaxMs: number): Promise<void> {
     const { hooks = [], status } = transaction;
     transaction.hooks = undefined;
-    const onError = (text: string, error: unknown) => new Logger('RocketMQDatabaseModule').error(`${text}: ${logText(causeText(error))}`);
-    if (hooks.length > 0) await this.outside(() => runEndHooks(hooks, status === 'committed', { clock, waitMaxMs, onError }));
+    if (hooks.length > 0) await this.outside(() => runEndHooks(hooks, status === 'committed', { clock, waitMaxMs, onError: logHookError }));
   }
 }

@@ -19,15 +19,44 @@ class ExcusablePromise<T> extends Promise<T> {
   }
 }
 
+/** A promise that knows whether the application awaits it or has attached a callback. Unlike for a native promise, `await` calls its `then`. */
+class WatchedPromise<T> extends Promise<T> {
+  isObserved = false;
+
+  static override get [Symbol.species](): PromiseConstructor {
+    return Promise;
+  }
+
+  override then<A = T, B = never>(
+    onValue?: ((value: T) => A | PromiseLike<A>) | null,
+    onError?: ((error: unknown) => B | PromiseLike<B>) | null,
+  ): Promise<A | B> {
+    this.isObserved = true;
+    return super.then(onValue, onError);
+  }
+
+  excuse(): void {
+    void super.then(undefined, ignore);
+  }
+}
+
+/** @param isAwaited undefined if an instrumenting proxy hides that, because it awaits every result */
+type Excuse = (error: unknown, isAwaited: boolean | undefined) => boolean;
+
 /**
  * Returns a promise that settles like the given one. Its rejection does not count as unhandled if the error is excused.
  * @param isWrapped whether the caller gets a promise that is derived from the result, as it does from a proxy of @nestjs/observe
  */
-export function withExcusedRejection<T>(promise: Promise<T>, isExcused: (error: unknown) => boolean, isWrapped: boolean): Promise<T> {
-  const settled: Promise<T> = promise.catch((error: unknown) => {
-    if (isExcused(error)) void (wrapped === undefined ? settled.catch(ignore) : wrapped.excuse());
-    throw error;
+export function withExcusedRejection<T>(promise: Promise<T>, isExcused: Excuse, isWrapped: boolean): Promise<T> {
+  const Result = isWrapped ? ExcusablePromise<T> : WatchedPromise<T>;
+  const result = new Result((resolve, reject) => {
+    promise.then(resolve, (error: Error) => {
+      // An `await` or a `return` attaches its callbacks one microtask after the call.
+      queueMicrotask(() => {
+        if (isExcused(error, result instanceof WatchedPromise ? result.isObserved : undefined)) result.excuse();
+        reject(error);
+      });
+    });
   });
-  const wrapped = isWrapped ? new ExcusablePromise<T>((resolve) => resolve(settled)) : undefined;
-  return wrapped ?? settled;
+  return result;
 }

@@ -11,7 +11,6 @@ const NAMES = [
   'missing-idempotency-key',
   'missing-sharding-key',
   'missing-topic',
-  'mixed-ordering',
   'mixed-sharding-keys',
   'ordinary-send',
   'other-database-clients',

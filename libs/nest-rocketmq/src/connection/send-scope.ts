@@ -1,60 +1,44 @@
 // A RocketMQClient may have a connection of its own, which knows no database. So a sender finds the open transactions through its async context.
-import type { OutgoingMessage, SendOptions, SendResult } from 'rocketmq-core/client';
 import type { RocketMQConnection } from './rocketmq.connection.js';
+import type { SendRoute } from './send-route.js';
 import { sharedStorage } from '../common/async-storages.js';
 
-export interface JoinedMessage {
-  /** The message as the interceptors have left it. */
-  readonly message: OutgoingMessage;
-  readonly options: SendOptions & { readonly messageId?: string };
-  readonly repeatableId: string | undefined;
-}
-
-export interface StoreMessages {
-  /** Undefined if the application has opened the transaction itself. */
-  readonly transaction: object | undefined;
-  /** Called before any interceptor. It throws if the call has to run on its own, and `join` then calls `alone`. */
-  admit(options: Pick<SendOptions, 'selector'>): void;
-  /** Stores the messages of one call in the transaction, and returns a result for each. */
-  add(messages: readonly JoinedMessage[]): Promise<SendResult[]>;
-}
-
-/** Decides what happens to the sends in the transactions of one database. */
-export interface SendScope {
-  /** Whether the calling code is in a transaction that its sends must join. It logs a warning if they bypass one. */
-  takesSends(): boolean;
-  /**
-   * Runs a send as part of the transaction. It calls `alone` instead if the transaction commits first.
-   * @param isObserved whether the application observes the result, for a caller that does not give it the returned promise
-   */
-  join<T>(
-    sender: RocketMQConnection,
-    joined: (store: StoreMessages) => Promise<T>,
-    alone: () => Promise<T>,
-    isObserved?: () => boolean,
-  ): Promise<T>;
-  /** Fails the transaction, or only warns if the application has opened it with its library alone. @throws JoinRefusedError */
+/** Decides what happens to the sends in a transaction. */
+export interface SendScope extends SendRoute<RocketMQConnection> {
+  /** Fails the transaction. @throws JoinRefusedError */
   refuse(text: string): void;
 }
 
-/** A transaction that the application has opened with its database library alone. It is called for each send. */
-export interface UnjoinedTransaction {
-  (destination: unknown): void;
-  isOpen(): boolean;
-  /** Ends the watch over this transaction. */
-  dismiss(): void;
+/** The transactions that a module opens in one database. */
+export interface ManagedScope extends SendScope {
+  /** Whether the calling code is in a transaction that its sends must join. */
+  takesSends(): boolean;
 }
 
-/** A database without an outbox can only report the sends that bypass its transactions. */
-type Entry = SendScope | UnjoinedTransaction | (() => void);
+/** Marks code that may belong to a transaction which the application has opened with its database library alone. */
+export interface OwnScope<Transaction extends FollowedTransaction = FollowedTransaction> {
+  /** The transaction that the calling code certainly belongs to. */
+  find(): Transaction | undefined;
+  /** Whether `find` will never return a transaction again. */
+  isOver(): boolean;
+}
+
+export interface FollowedTransaction {
+  sends(): SendScope;
+}
+
+/** Marks the code in `database.outside`. */
+const OUTSIDE = 'outside';
+
+type Entry = ManagedScope | OwnScope | typeof OUTSIDE;
 
 const scope = () => sharedStorage<readonly Entry[]>('send');
 
-const isUnjoined = (entry: Entry): entry is UnjoinedTransaction => 'isOpen' in entry;
+const isOwn = (entry: Entry): entry is OwnScope => entry !== OUTSIDE && 'isOver' in entry;
 
 /** Transactions that have ended are dropped, because a loop would otherwise collect one in each round. */
 function withEntry(entry: Entry): readonly Entry[] {
-  const isKept = (other: Entry) => other !== entry && (!isUnjoined(other) || other.isOpen());
+  const isKept = (other: Entry) => other !== entry && !(isOwn(other) && other.isOver());
   return [entry, ...(scope().getStore()?.filter(isKept) ?? [])];
 }
 
@@ -63,31 +47,35 @@ export function inSendScope<T>(entry: Entry, work: () => T): T {
 }
 
 /** Like `inSendScope`, but for the rest of the calling function. */
-export function enterSendScope(entry: UnjoinedTransaction): void {
+export function enterSendScope(entry: OwnScope): void {
   scope().enterWith(withEntry(entry));
 }
 
-export const unjoinedTransactions = (): readonly UnjoinedTransaction[] => scope().getStore()?.filter(isUnjoined) ?? [];
+/** The innermost comes first. */
+export const ownScopes = (): readonly OwnScope[] => scope().getStore()?.filter(isOwn) ?? [];
 
-/** Runs work whose sends are meant to leave at once, even inside a transaction of the application's library. */
-export function outsideUnjoined<T>(work: () => T): T {
+/** Runs work that does not belong to the transactions which the application has opened around it. */
+export function outsideOwn<T>(work: () => T): T {
   const storage = scope();
   const entries = storage.getStore();
-  if (entries?.some(isUnjoined) !== true) return work();
-  const others = entries.filter((entry) => !isUnjoined(entry));
+  if (entries?.some(isOwn) !== true) return work();
+  const others = entries.filter((entry) => !isOwn(entry));
   return storage.run(others, work);
 }
 
+/** Runs work whose sends leave at once, unless it opens a transaction of its own. */
+export const sendingAtOnce = <T>(work: () => T): T => outsideOwn(() => inSendScope(OUTSIDE, work));
+
+export const sendsAtOnce = (): boolean => scope().getStore()?.includes(OUTSIDE) === true;
+
 /** The innermost scope that a send of the calling code must join, if there is one. */
-export function scopeOfSend(destination: unknown): SendScope | undefined {
+export function scopeOfSend(): SendScope | undefined {
   const entries = scope().getStore();
   if (entries === undefined) return undefined;
-  let joined: SendScope | undefined;
   for (const entry of entries) {
-    // A send that joins an inner `database.transaction` still outlasts the rollback of an unjoined transaction around that.
-    if (joined !== undefined && !isUnjoined(entry)) continue;
-    if (typeof entry === 'function') entry(destination);
-    else if (entry.takesSends()) joined = entry;
+    if (entry === OUTSIDE) continue;
+    const found = isOwn(entry) ? entry.find()?.sends() : entry.takesSends() ? entry : undefined;
+    if (found !== undefined) return found;
   }
-  return joined;
+  return undefined;
 }

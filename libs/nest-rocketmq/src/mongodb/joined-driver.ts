@@ -3,9 +3,9 @@ import { Readable } from 'node:stream';
 import { isProxy } from 'node:util/types';
 import { DatabaseScope } from '../common/async-storages.js';
 import { bindMethods } from '../common/proxies.js';
-import { watchOf } from '../unit-of-work/transaction-watch.js';
 import type { OpenedMongo } from './adapters.js';
 import { DIRECT, TESTED_DRIVERS, type Document, type Session } from './driver.js';
+import { endOwn, noteUse, watchByHand, watchCallback } from './own-sessions.js';
 import type { MongoScope, MongoTransaction, Operation } from './mongo-transaction.js';
 
 /** Each method with the position of its options. Others, such as createIndex, watch and estimatedDocumentCount, stay outside. */
@@ -34,7 +34,6 @@ const SCOPE = Symbol.for('nest-rocketmq.mongodb-scope');
 const WRAPPED = Symbol.for('nest-rocketmq.mongodb-wrapped');
 const OWNER = Symbol.for('nest-rocketmq.mongodb-transaction');
 const ADDITIONS = Symbol.for('nest-rocketmq.mongodb-additions');
-const USE = Symbol.for('nest-rocketmq.mongodb-use');
 /** A client may have an Observer under this key, which sees the application's operations inside and outside transactions. */
 export const OBSERVER = Symbol.for('nest-rocketmq.mongodb-observer');
 
@@ -54,8 +53,6 @@ interface Target {
   readonly [OBSERVER]?: Observer;
   /** The running calls of `outbox.add` on a session. */
   readonly [ADDITIONS]?: Set<Promise<unknown>>;
-  /** Tells the watch that the calling code uses the transaction that the application has begun on a session. */
-  readonly [USE]?: () => void;
 }
 
 /** A document of Mongoose. */
@@ -102,8 +99,7 @@ function wrapperOf(prototype: object, findClient: (self: Target) => Target | und
     Reflect.set(prototype, name, function (this: Target, ...args: unknown[]) {
       const options = (args[at] ?? undefined) as Document | undefined;
       if (options?.[DIRECT] === true) return original.apply(this, args);
-      const { [USE]: use } = Object(options?.session) as Target;
-      use?.();
+      noteUse(options?.session);
       const level = levelOf(findClient(this) ?? {});
       const transaction = ownerOf(options?.session) ?? (typeof level === 'object' ? uncommitted(level.transaction) : undefined);
       const proceed = (other?: Document, given = args) =>
@@ -163,32 +159,23 @@ const operating = (method: string, kind: Operation['kind']) => (call: Call) => {
   return kind === 'cursor' ? openCursor(call, operation, observe) : observe(() => runOperation(call, operation));
 };
 
-/** A session may be used for several transactions, one after the other. */
-function watchByHand(session: Target & Session): void {
-  const watch = watchOf(clientOf(session));
-  if (!watch.isActive) return;
-  const use: () => void = watch.begin(() => session[USE] === use && session.inTransaction());
-  Reflect.defineProperty(session, USE, { value: use, configurable: true });
-}
-
 function joinSessions(wrap: Wrap): void {
   wrap('startTransaction', 0, (call) => {
     const { transaction } = call;
     call.proceed();
-    if (transaction?.status !== 'open') return watchByHand(call.self as Target & Session);
+    if (transaction?.status !== 'open') return watchByHand(clientOf(call.self), call.self as Session);
     setOwner(call.self, transaction);
     transaction.beginInner(call.self as Session);
   });
   wrap('withTransaction', 1, ({ self, args: [work, ...rest], transaction, proceed }) => {
     const run = (callback = work) => proceed(undefined, [callback, ...rest]) as Promise<unknown>;
-    // The callback may commit or abort the transaction itself.
-    const watched = () => watchOf(clientOf(self)).open(work as () => unknown, run, () => (self as Session).inTransaction());
+    const watched = () => watchCallback(clientOf(self), self as Session, work as () => unknown, run);
     return transaction?.route(() => transaction.nest(() => run(), true), watched) ?? watched();
   });
   for (const name of ['commitTransaction', 'abortTransaction']) {
     const end = ({ self, proceed }: Call) => {
       const owner = ownerOf(self);
-      if (owner === undefined) return proceed();
+      if (owner === undefined) return endOwn(self as Session, name === 'commitTransaction', () => proceed() as Promise<unknown>);
       if (owner.client === self) owner.refuse(`${name} was called on the module's own session. Return to commit, or throw to roll back`);
       setOwner(self, undefined);
       // The driver's `withTransaction` calls this method on every error of a commit.

@@ -1,11 +1,13 @@
 import type { TransactionState } from 'rocketmq-core/client';
 import { TransactionFailedError } from '../common/errors.js';
+import { markIdOf, MARKS, type TopicMarks } from '../outbox/ordered-topics.js';
 import type { DecisionLog, Logged, LoggedResult } from '../transactional-messages/logged-sends.js';
 import { UPKEEP_TIMEOUT_MS } from '../unit-of-work/unit-of-work.js';
 import { dateAfter, updateAndGet, type Collection, type Document } from './driver.js';
 import { CODES, hasCode } from './mongo-errors.js';
 import type { MongoRunner } from './mongo-runner.js';
 
+const IS_MARK = { $gt: MARKS.after, $lt: MARKS.before };
 const RECENT_ROWS = 10_000;
 const CHECKED_FIRST = 'the transaction was rolled back, because the broker checked its status before the local transaction had begun';
 
@@ -13,7 +15,7 @@ const CHECKED_FIRST = 'the transaction was rolled back, because the broker check
  * Decides transactional messages by one document each. The local transaction inserts it as `commit` before its work, and a check inserts it as
  * `rollback`. A write outside a transaction waits for the transaction that holds its document, so the two always agree.
  */
-export class MongoLog implements DecisionLog {
+export class MongoLog implements DecisionLog, TopicMarks {
   constructor(
     private readonly runner: MongoRunner,
     private readonly rows: Collection,
@@ -51,8 +53,24 @@ export class MongoLog implements DecisionLog {
   }
 
   async recentTopics(): Promise<string[]> {
-    const pipeline = [{ $sort: { expiresAt: -1 } }, { $limit: RECENT_ROWS }, { $group: { _id: '$topic' } }];
+    const pipeline = [
+      { $sort: { expiresAt: -1 } },
+      { $limit: RECENT_ROWS },
+      { $match: { _id: { $not: IS_MARK } } },
+      { $group: { _id: '$topic' } },
+    ];
     return (await this.runner.server.run((options) => this.rows.aggregate(pipeline, options).toArray())).map(({ _id }) => String(_id));
+  }
+
+  async markedTopics(): Promise<string[]> {
+    const filter = { _id: IS_MARK };
+    return (await this.runner.server.run((options) => this.rows.find(filter, options).toArray())).map(({ topic }) => String(topic));
+  }
+
+  mark(topic: string): Promise<unknown> {
+    const { server } = this.runner;
+    const $setOnInsert = { topic, state: 'rollback', expiresAt: dateAfter(server.clock.now(), MARKS.ttlMs) };
+    return server.run((options) => this.rows.updateOne({ _id: markIdOf(topic) }, { $setOnInsert }, { ...options, upsert: true }));
   }
 
   /** A TTL index would also delete decisions while the application is stopped, before the brokers can ask for them. */

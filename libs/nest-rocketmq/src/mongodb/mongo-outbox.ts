@@ -4,7 +4,13 @@ import { randomUUID } from 'node:crypto';
 import { InvalidInput, type Clock } from 'rocketmq-core/client';
 import { HELD_FIRST, heldDueBelow, heldUntil } from '../outbox/held-positions.js';
 import { outboxStateOf, OVERDUE_SECONDS, type OutboxCounts } from '../outbox/outbox-state.js';
-import type { FailedOutboxPage, OutboxAttributes, OutboxMessage, OutboxUpkeep } from '../outbox/outbox-store.js';
+import {
+  BATCH_KEY_PREFIX,
+  type FailedOutboxPage,
+  type OutboxAttributes,
+  type OutboxMessage,
+  type OutboxUpkeep,
+} from '../outbox/outbox-store.js';
 import type { BatchStore, RowsLease } from '../outbox/relay-store.js';
 import type { OutboxScope, OutboxState } from '../supervision/supervised-store.js';
 import { UPKEEP_TIMEOUT_MS } from '../unit-of-work/unit-of-work.js';
@@ -14,6 +20,8 @@ import { coalesced, LOCAL } from './mongo-server.js';
 
 /** Two relays at once cause only duplicates, because each sends a key from its oldest row. A lock in a transaction would outlast a killed relay by far. */
 const LEASE_MS = 15_000;
+
+const WAITING = { isFailed: false, isDelayed: false, position: { $gt: 0 } };
 
 function rowOf({ id, topic, body, orderingKey, attributes }: OutboxMessage): Document {
   const { destinations = [], shardingKey, deliverAt, delayTimeLevel } = attributes;
@@ -92,6 +100,22 @@ export class MongoOutbox implements BatchStore, OutboxUpkeep {
       if (!isEmpty)
         await server.run((options) => server.locks.updateOne({ _id: 'relay', owner }, { $unset: { until: 1 } }, { ...options, ...LOCAL }));
     }
+  }
+
+  async keyedTopics(): Promise<string[]> {
+    const pipeline = [
+      { $match: { ...WAITING, orderingKey: { $type: 'string', $not: new RegExp(`^${BATCH_KEY_PREFIX}`) } } },
+      { $group: { _id: '$topic' } },
+    ];
+    const { server, rows } = this.parts;
+    return (await server.run((options) => rows.aggregate(pipeline, options).toArray(), UPKEEP_TIMEOUT_MS)).map(({ _id }) => _id);
+  }
+
+  async lastWaiting(scope: OutboxScope, orderingKey: string, upTo: number): Promise<number | undefined> {
+    const { server, rows } = this.parts;
+    const filter = { ...WAITING, position: { $gt: 0, $lte: upTo }, orderingKey, ...ownRows(scope) };
+    const last = { ...LOCAL, sort: { position: -1 }, projection: { position: 1 } };
+    return (await server.run((options) => rows.findOne(filter, { ...options, ...last })))?.position;
   }
 
   async backlog(scope: OutboxScope): Promise<OutboxState> {

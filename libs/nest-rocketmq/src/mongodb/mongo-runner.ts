@@ -75,10 +75,6 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
     return this.managed?.client;
   }
 
-  get currentForSends(): Session | undefined {
-    return this.current;
-  }
-
   async runOrJoin<T>(work: (session: Session) => PromiseLike<T>, options: RunOptions): Promise<T> {
     const { managed } = this;
     const alone = () => this.repeat(({ client }) => work(client), options);

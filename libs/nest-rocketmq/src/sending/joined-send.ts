@@ -1,9 +1,37 @@
 // Codecs and interceptors run here and not in the relay, because they may read the context of the caller.
 import type { BatchItemResult, SendResult } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import type { StoreMessages } from '../connection/send-scope.js';
-import { assertGeneratedId, plainSendOptionsOf } from './message-options.js';
+import type { SendRoute, StoreMessages } from '../connection/send-route.js';
+import { scopeOfSend } from '../connection/send-scope.js';
+import { parseDestination } from './destination.js';
+import { assertGeneratedId, hasOrder, plainSendOptionsOf } from './message-options.js';
 import { outgoingMessage, repeatableIdOf, type Draft } from './outgoing.js';
+import { reportedIfUnawaited } from './unawaited.js';
+
+/** An invalid destination is refused when the message is built. */
+function topicOf({ destination }: Draft): string {
+  try {
+    return parseDestination(destination).topic;
+  } catch {
+    return '';
+  }
+}
+
+/** The way into the outbox, if the messages of one call belong to a transaction, or must not overtake those that wait there. */
+export function routeOf(connection: RocketMQConnection, drafts: readonly Draft[]): SendRoute<RocketMQConnection> | undefined {
+  const { sendOrder: order } = connection;
+  const scope = scopeOfSend();
+  if (scope !== undefined || order === undefined) return scope;
+  const ordered = drafts.find(({ options }) => hasOrder(options) && options.selector === undefined);
+  const route = ordered && order.routeOf(connection, topicOf(ordered));
+  return route && { join: (...send) => reportedIfUnawaited(route.join(...send), connection, ordered.destination) };
+}
+
+/** For a request or a transactional message, which the outbox cannot store. @returns undefined if it can leave at once */
+export function turnOf(connection: RocketMQConnection, draft: Draft): Promise<void> | undefined {
+  const { options } = draft;
+  return hasOrder(options) ? connection.sendOrder?.turnOf(connection, topicOf(draft), String(options.shardingKey), options) : undefined;
+}
 
 export async function storeOne(
   connection: RocketMQConnection,
@@ -11,11 +39,11 @@ export async function storeOne(
   draft: Draft,
   kind: 'send' | 'oneway' = 'send',
 ): Promise<SendResult> {
-  store.admit(draft.options);
   if (kind === 'oneway') assertGeneratedId(draft.options, 'a one-way message');
   const options = plainSendOptionsOf(draft.options);
   const repeatableId = repeatableIdOf(draft, store.transaction);
   const encoded = await outgoingMessage(draft, connection);
+  if (hasOrder(draft.options)) await store.keepOrder(encoded.topic);
   return connection.sends.beforeOutbox({ kind, messages: [encoded], shardingKey: options.shardingKey }, async ([message = encoded]) => {
     const [result] = await store.add([{ message, options, repeatableId }]);
     return result as SendResult;
@@ -30,6 +58,7 @@ export async function storeBatch(
   const options = drafts.map((draft) => plainSendOptionsOf(draft.options));
   const ids = drafts.map((draft) => repeatableIdOf(draft, store.transaction));
   const messages = await Promise.all(drafts.map(async (draft) => outgoingMessage(draft, connection)));
+  if (drafts.some((draft) => hasOrder(draft.options))) await store.keepOrder(messages[0]?.topic ?? '');
   return connection.sends.beforeOutbox({ kind: 'batch', messages }, async (changed) => {
     const results = await store.add(changed.map((message, at) => ({ message, options: options[at] ?? {}, repeatableId: ids[at] })));
     return results.map((result): BatchItemResult => ({ sent: true, result }));

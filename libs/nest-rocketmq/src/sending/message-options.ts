@@ -57,6 +57,9 @@ export interface MessageOptions extends DelayOptions {
   readonly signal?: AbortSignal;
 }
 
+/** Whether a message has a place in the order of its sharding key. A caller without types may pass `null` for a missing key. */
+export const hasOrder = (options: MessageOptions): boolean => (options.shardingKey ?? undefined) !== undefined && !isDelayed(options);
+
 export const sendOptionsOf = ({ timeoutMs, signal, shardingKey, selector }: MessageOptions): SendOptions => ({
   timeoutMs,
   signal,

@@ -4,6 +4,7 @@ import { nestErrorOfReply } from '../delivery/reply-error.js';
 import { EMPTY_PROPERTY, ReplySequence, STREAM_PROPERTY } from '../delivery/reply-stream.js';
 import { parseDestination } from './destination.js';
 import { assertGeneratedId, sendOptionsOf } from './message-options.js';
+import { turnOf } from './joined-send.js';
 import { codecOf, outgoingMessage, type Draft } from './outgoing.js';
 
 /** Handlers that were written for a transport without a time limit often need more than the 3 s of a send. */
@@ -42,6 +43,7 @@ export async function streamedRequest(
   const signal = AbortSignal.any([unreadable.signal, ...(options.signal === undefined ? [] : [options.signal])]);
 
   const message = await outgoingMessage({ ...draft, options }, connection);
+  await turnOf(connection, { ...draft, options });
   const producer = await connection.producer();
   const last = await connection.sends
     .run({ kind: 'request', messages: [message], shardingKey: options.shardingKey }, ([changed = message]) =>

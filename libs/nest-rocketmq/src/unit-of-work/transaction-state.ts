@@ -51,6 +51,12 @@ export class TransactionState {
     };
   }
 
+  /** Delays the commit until the write has settled. Work that has already returned cannot have handled its error. */
+  keepOpen<T>(write: Promise<T>): Promise<T> {
+    void write.catch((error: unknown) => (this.hasReturned && this.isOpen ? this.fail(error) : undefined)).then(this.hold());
+    return write;
+  }
+
   /** Resolves when the last hold has ended, or at the next failure. */
   changed(): Promise<void> {
     return new Promise((resolve) => (this.wake = resolve));

@@ -1,85 +1,196 @@
-// A send is reported only while its code certainly belongs to a transaction that is open and can write. In any doubt, the watch says nothing.
-import { enterSendScope, inSendScope, outsideUnjoined, unjoinedTransactions, type UnjoinedTransaction } from '../connection/send-scope.js';
+// Sends and hooks follow a transaction only while their code certainly belongs to it. In any doubt, they behave as if it were not there.
+import { randomUUID } from 'node:crypto';
+import { enterSendScope, inSendScope, outsideOwn, ownScopes, type OwnScope } from '../connection/send-scope.js';
+import { OwnTransaction, type Follower } from './own-transaction.js';
 
 const WATCH = Symbol.for('nest-rocketmq.transaction-watch');
 
 type Work<Args extends unknown[]> = (...args: Args) => unknown;
 
-/** A module that uses the pool. */
-export interface WatchUser {
-  /** Whether a transaction that opens now is one of the module's own, or lies inside one. */
-  isManaged(): boolean;
-  /** Whether `database.transaction` has adopted the application's transaction, so that sends join it. */
-  isAdopted(): boolean;
-  /** @param callback undefined for a transaction that was begun by hand */
-  report(destination: unknown, callback: object | undefined): void;
+interface Scope extends OwnScope<OwnTransaction> {
+  readonly watch: TransactionWatch;
+  /** The transaction whose BEGIN the calling code is about to send. */
+  readonly opening?: OwnTransaction;
 }
 
-/**
- * An adapter reports here the transactions that the application opens with its library alone, so that a send inside one logs a warning. The watch
- * ignores the transactions of the module, and those that join them.
- */
+interface CallbackOptions<Args extends unknown[]> {
+  readonly isReadOnly?: boolean | undefined;
+  /** Asks the library, at each send, whether the calling code has not suspended the transaction. */
+  readonly isCurrent?: (...args: Args) => boolean;
+  readonly onBegun?: (own: OwnTransaction) => void;
+}
+
+/** A transaction that is begun by hand. */
+export interface ManualTransaction {
+  readonly own: OwnTransaction;
+  /** Is called whenever code uses the transaction. */
+  readonly use: () => void;
+}
+
+const scopes = () => ownScopes() as readonly Scope[];
+
+function firstFound(candidates: readonly Scope[]): OwnTransaction | undefined {
+  for (const scope of candidates) {
+    const found = scope.find();
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** The innermost transaction of the application that the calling code belongs to, in any database. */
+export const ownTransaction = (): OwnTransaction | undefined => firstFound(scopes());
+
+/** An adapter reports here the transactions that the application opens with its library alone. The watch ignores those of the module. */
 export class TransactionWatch {
-  /** The application that has started last reports. */
-  readonly users: WatchUser[] = [];
+  /** The application that has started last takes the sends. */
+  private readonly followers: Follower[] = [];
 
   /** Whether a transaction that the calling code opens now would be watched. */
   get isActive(): boolean {
-    return this.users.at(-1)?.isManaged() === false;
+    return this.followers.at(-1)?.isManaged() === false;
   }
 
-  /**
-   * Runs a library's method that opens an independent transaction. Its hooks do not belong to a transaction around the call.
-   * @param canRollBack asks the library, at each send, whether a rollback can still undo the writes of the calling code
-   */
-  open<Args extends unknown[], T>(work: Work<Args>, begin: (work: Work<Args>) => T, canRollBack?: (...args: Args) => boolean): T {
-    if (typeof work !== 'function' || !this.isActive) return begin(work);
-    const watched = async (...args: Args) => {
-      const entry = this.entryOf(() => canRollBack?.(...args) !== false, work);
-      try {
-        // Prisma and drizzle start a query only when it is awaited.
-        return await outsideUnjoined(() => inSendScope(entry, async () => await work(...args)));
-      } finally {
-        entry.dismiss();
-      }
-    };
-    return outsideUnjoined(() => begin(watched));
+  /** The transaction of the calling code on this pool. */
+  get current(): OwnTransaction | undefined {
+    return firstFound(this.scopes);
+  }
+
+  /** The transaction that a BEGIN of the calling code opens, if a library has announced it. */
+  get opening(): OwnTransaction | undefined {
+    const opening = this.scopes[0]?.opening;
+    return opening?.state.isOpen === true && opening.connection === undefined && opening.client === undefined ? opening : undefined;
+  }
+
+  private get scopes(): readonly Scope[] {
+    return scopes().filter(({ watch }) => watch === this);
+  }
+
+  /** @returns the function that removes the follower */
+  add(follower: Follower): () => void {
+    this.followers.push(follower);
+    return () => void (this.followers.includes(follower) && this.followers.splice(this.followers.indexOf(follower), 1));
+  }
+
+  /** Runs a library's method that opens an independent transaction. Its hooks do not belong to a transaction around the call. */
+  open<Args extends unknown[], T>(
+    work: Work<Args>,
+    begin: (work: Work<Args>) => Promise<T>,
+    options: CallbackOptions<Args> = {},
+  ): Promise<T> {
+    return typeof work === 'function' && this.isActive ? outsideOwn(() => this.runWatched(work, begin, options)) : begin(work);
+  }
+
+  /** Runs a library's method that sets a savepoint. Code that outlasts the rollback to it can no longer send. */
+  async nest<Args extends unknown[], T>(work: Work<Args>, begin: (work: Work<Args>) => Promise<T>): Promise<T> {
+    const own = this.current;
+    if (own === undefined) return begin(work);
+    const name = randomUUID();
+    let undone: OwnTransaction | undefined;
+    const scope: Scope = { watch: this, find: () => undone, isOver: () => false };
+    const watched = (...args: Args) => inSendScope(scope, async () => await work(...args)).finally(() => own.sendsWritten());
+    if (own.state.isHeld) await own.sendsWritten();
+    own.noteSavepoint('savepoint', name);
+    try {
+      return await begin(watched);
+    } catch (error) {
+      own.noteSavepoint('rollback to', name);
+      undone = new OwnTransaction(own.follower);
+      undone.end(false);
+      throw error;
+    } finally {
+      own.noteSavepoint('release', name);
+    }
   }
 
   /**
    * Notes a transaction that is begun by hand. Until the function that begins it has awaited something, it shares its context with its callers, and
    * with whatever they start beside it. So only the code that uses the transaction after that counts as belonging to it.
-   * @returns the function to call whenever code uses the transaction
    */
-  begin(isOpen: () => boolean): () => void {
-    const entry = this.entryOf(isOpen, undefined);
-    const candidate = Object.assign(() => undefined, { isOpen, dismiss: () => undefined });
+  begin(isAlive: () => boolean): ManualTransaction {
+    const own = this.create();
+    const scope = this.scopeOf(own, isAlive);
+    const candidate: Scope = { ...scope, find: () => undefined };
     let hasResumed = false;
     void Promise.resolve().then(() => (hasResumed = true));
     enterSendScope(candidate);
-    return () => {
-      const known = unjoinedTransactions();
-      if (hasResumed && known.includes(candidate) && !known.includes(entry)) enterSendScope(entry);
+    const use = () => {
+      const known = scopes();
+      if (hasResumed && known.includes(candidate) && !known.includes(scope) && !scope.isOver()) enterSendScope(scope);
     };
+    return { own, use };
   }
 
-  /** Stops watching the transactions of the calling code, which has ended one, made it read-only, or begun another that a send may be about. */
-  dismiss(): void {
-    if (this.isActive) for (const transaction of unjoinedTransactions()) transaction.dismiss();
+  create(): OwnTransaction {
+    return new OwnTransaction(this.followers.at(-1) as Follower);
   }
 
-  /** Only the first send of a transaction is examined. */
-  private entryOf(isWatched: () => boolean, callback: object | undefined): UnjoinedTransaction {
-    let isDismissed = false;
-    const dismiss = () => void (isDismissed = true);
-    const isOpen = () => !isDismissed && isWatched();
-    const onSend = (destination: unknown) => {
-      const user = this.users.at(-1);
-      if (user === undefined || !isOpen() || user.isAdopted()) return;
-      dismiss();
-      user.report(destination, callback);
+  /** Runs code of the library that begins, uses or ends the transaction. The application's hooks that it calls belong to no other one. */
+  within<T>(own: OwnTransaction, work: () => T): T {
+    // A hook that the library awaits must not wait for the end of the commit.
+    const isOpen = () => own.state.isOpen && own.connection !== undefined;
+    return outsideOwn(() => inSendScope({ ...this.scopeOf(own, isOpen), opening: own } as Scope, work));
+  }
+
+  private scopeOf(own: OwnTransaction, isCurrent: () => boolean): Scope {
+    const isOver = () => own.state.isClosed || !own.isFollowed || !this.followers.includes(own.follower);
+    return { watch: this, isOver, find: () => (!isOver() && isCurrent() ? own : undefined) };
+  }
+
+  private async runWatched<Args extends unknown[], T>(
+    work: Work<Args>,
+    begin: (work: Work<Args>) => Promise<T>,
+    { isReadOnly, isCurrent, onBegun }: CallbackOptions<Args>,
+  ): Promise<T> {
+    let latest = this.create();
+    let hasRun = false;
+    /** These have failed with their callback or their commit. After a rollback that the callback has asked for, it may go on sending. */
+    const abandoned = new Set<OwnTransaction>();
+    const abandon = (own: OwnTransaction, error: unknown) => {
+      own.state.fail(error, false);
+      own.state.hasLeftWork = true;
+      if (own.state.hasFailed && own.isFollowed) abandoned.add(own);
     };
-    return Object.assign(onSend, { isOpen, dismiss });
+    const watched = async (...args: Args) => {
+      // MongoDB's driver runs the callback again after a conflict.
+      if (hasRun) {
+        latest.end(false);
+        await latest.hooksDone;
+        latest = new OwnTransaction(latest.follower);
+      }
+      hasRun = true;
+      const own = Object.assign(latest, { client: args[0] ?? null });
+      if (isReadOnly === true) own.isFollowed = false;
+      onBegun?.(own);
+      const open = this.scopeOf(own, () => isCurrent?.(...args) !== false);
+      const scope: Scope = {
+        watch: this,
+        find: () => (abandoned.has(own) ? own : open.find()),
+        isOver: () => open.isOver() && !abandoned.has(own),
+      };
+      try {
+        // Prisma and drizzle start a query only when it is awaited.
+        const result = await outsideOwn(() => inSendScope(scope, async () => await work(...args)));
+        if (own.isUsed && !own.state.isClosed && own.connection === undefined) await own.commit();
+        else if (own.isUsed) await own.endWork();
+        else if (own.connection === undefined && own.state.isOpen) own.state.beginCommit();
+        return result;
+      } catch (error) {
+        abandon(own, error);
+        await own.sendsWritten();
+        throw error;
+      }
+    };
+    try {
+      const result = await this.within(latest, () => begin(watched));
+      latest.end(true);
+      return result;
+    } catch (error) {
+      abandon(latest, error);
+      latest.end(false);
+      throw error;
+    } finally {
+      await latest.hooksDone;
+    }
   }
 }
 

@@ -26,24 +26,11 @@ export interface OpenTransaction {
   fail(cause: unknown): void;
 }
 
-/** What is known about a transaction that the application has opened itself. */
-export interface Adoption {
-  /** Whether the code is inside `database.transaction`, where work that cannot join is refused. Elsewhere, it runs on its own. */
-  readonly isExplicit?: boolean;
-  readonly isRolledBack?: () => boolean;
-  /** Makes the work reject when it ends, so that its library rolls back, unless the application sees the error and can continue after it. */
-  readonly fail?: (cause: unknown, isObserved: () => boolean) => void;
-}
-
 /** The transactions of one database. Each member refers to the transaction of the calling code. */
 export interface UnitOfWork<Tx = unknown> {
   readonly current: Tx | undefined;
-  readonly currentForSends: Tx | undefined;
   /** Undefined in a transaction that the application has opened itself. */
-  readonly managed: OpenTransaction | undefined;
-  /** The sends for which `database.transaction` waits in such a transaction. */
-  readonly adoptedSends?: PromiseLike<unknown>[] | undefined;
-  readonly adoption?: Adoption | undefined;
+  readonly managed: (OpenTransaction & { readonly client?: Tx }) | undefined;
   runOrJoin<T>(
     work: (transaction: Tx) => PromiseLike<T>,
     options: DatabaseTransactionOptions & { readonly signal?: AbortSignal | undefined },

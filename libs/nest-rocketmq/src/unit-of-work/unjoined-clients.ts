@@ -53,7 +53,7 @@ interface Held {
   readonly value: unknown;
 }
 
-function examine<T>(value: unknown, read: (value: object) => T): T | undefined {
+export function examine<T>(value: unknown, read: (value: object) => T): T | undefined {
   try {
     return Object(value) === value ? read(value as object) : undefined;
   } catch {
@@ -85,8 +85,8 @@ function fieldsOf({ name, module, value }: Held): Held[] {
   }));
 }
 
-/** Finds the database clients among the providers and in their fields that neither the module nor a store uses. @returns the name of each pool */
-export function otherClientsIn(modules: ModulesContainer): ReadonlyMap<object, string> {
+/** The providers and controllers of an application, and the values of their fields. */
+export function heldIn(modules: ModulesContainer): Held[] {
   const provided = [...modules.values()].flatMap(({ providers, controllers, name: module }) =>
     [...providers.values(), ...controllers.values()].map((wrapper): Held => ({
       name: String(wrapper.name),
@@ -94,8 +94,13 @@ export function otherClientsIn(modules: ModulesContainer): ReadonlyMap<object, s
       value: wrapper.instance,
     })),
   );
+  return [...provided, ...provided.flatMap(fieldsOf)];
+}
+
+/** Finds the database clients among the providers and in their fields that neither the module nor a store uses. @returns the name of each pool */
+export function otherClientsIn(modules: ModulesContainer): ReadonlyMap<object, string> {
   const names = new Map<object, string>();
-  for (const { name, module, value } of [...provided, ...provided.flatMap(fieldsOf)]) {
+  for (const { name, module, value } of heldIn(modules)) {
     const client = examine(value, clientOf);
     if (client?.otherPool !== undefined && !names.has(client.otherPool))
       names.set(client.otherPool, `${name} in ${module} (${client.library})`);

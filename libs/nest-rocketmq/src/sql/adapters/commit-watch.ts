@@ -1,10 +1,10 @@
 // Gives steps before COMMIT to a transaction that the application has opened itself. The methods that can end the transaction are taken over on its
 // connection object until it ends. The messages are in the table either way: a COMMIT that is missed here costs only their order.
-import { called, textOf } from './pools.js';
+import { called, later, textOf, wrapMethod } from './pools.js';
 import type { DatabaseDialect, Query } from '../base/database-adapter.js';
 import type { CommitSteps } from '../base/dialect.js';
 import { parseStatement, type StatementKind } from '../base/statement-classifier.js';
-import { endingOf, isClsTransaction, rootOf, type Transaction } from './sequelize-cls.js';
+import { isClsTransaction, rootOf, type Transaction } from './sequelize-cls.js';
 import { sharedMethodOf } from './shared-methods.js';
 
 type Method = (...args: unknown[]) => unknown;
@@ -61,13 +61,12 @@ const typeOrm = (runner: { readonly transactionDepth?: number }): Library => ({
 });
 
 function ofSequelize(transaction: Transaction): readonly [object, Library] {
-  const ending = endingOf(transaction);
   const library: Library = {
     methods: ['commit', 'rollback'],
     effectOf: (method) => (method === 'commit' ? 'commit' : 'end'),
     query: (_, text, values) => called((done) => transaction.connection.query(text, values, done)),
     rollback: (call) => call('rollback'),
-    beforeRelease: (listener) => void (ending.beforeRelease = listener),
+    beforeRelease: (listener) => wrapMethod(transaction, 'cleanup', (cleanup) => (listener(), cleanup())),
   };
   return [transaction, library];
 }
@@ -89,14 +88,6 @@ function connectionOf(transaction: unknown): readonly [object, Library] | undefi
   const client = Object(session?.client ?? transaction) as Candidate;
   if (client.connectionParameters !== undefined) return client.getTransactionStatus?.() === 'I' ? undefined : [client, pg];
   return typeof client.beginTransaction === 'function' && client.promise === undefined ? [client, mysql2] : undefined;
-}
-
-/** For calls that return a promise, take a callback, or return nothing that is used. */
-function later(turn: Promise<unknown>, args: readonly unknown[], run: () => unknown): unknown {
-  const callback = args.at(-1);
-  if (typeof callback !== 'function') return turn.then(run);
-  turn.then(run).catch(callback as (error: unknown) => void);
-  return undefined;
 }
 
 /** @returns the function that restores the property */

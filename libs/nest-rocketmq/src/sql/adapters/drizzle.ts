@@ -71,12 +71,7 @@ function interceptTransactions(db: DrizzleTransaction, find: FindTransaction, wa
   override(db, 'transaction', async (work, ...args) => {
     const transaction = find();
     const options = Object(args[0]) as { isolationLevel?: string; accessMode?: string };
-    const alone = () =>
-      watch.open(
-        work,
-        (watched) => begin(watched, ...args),
-        () => options.accessMode !== 'read only',
-      );
+    const alone = () => watch.open(work, (watched) => begin(watched, ...args), { isReadOnly: options.accessMode === 'read only' });
     if (transaction === undefined) return alone();
     const level = isolationLevelIn(String(options.isolationLevel));
     return transaction.route(

@@ -67,7 +67,7 @@ function interceptDriver({ driver, em }: Orm, find: FindTransaction, watch: Tran
   wrapMethod(connection, 'transactional', async (begin, work: Method, options?: TransactionOptions) => {
     const [outer, run] = [find(), (callback: Method = work) => begin(callback, options) as Promise<unknown>];
     const isSuspended = () => options?.propagation !== undefined && em.getTransactionContext() === undefined;
-    const alone = () => (options?.ctx ? run() : watch.open(work, run, () => options?.readOnly !== true && !isSuspended()));
+    const alone = () => (options?.ctx ? run() : watch.open(work, run, { isReadOnly: options?.readOnly, isCurrent: () => !isSuspended() }));
     const level = isolationLevelIn(String(options?.isolationLevel));
     return outer?.route(() => (options?.ctx ? outer.nest(() => run()) : outer.enclose(() => run(), level)), alone) ?? alone();
   });

@@ -1,7 +1,7 @@
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { Guard, GuardedTransaction } from '../base/interception.js';
 import { hasMethods, override } from './pools.js';
-import { outsideUnjoined } from '../../connection/send-scope.js';
+import { outsideOwn } from '../../connection/send-scope.js';
 import { isolationLevelIn } from '../../unit-of-work/isolation-level.js';
 import type { NoInfer } from 'rocketmq-core/internal/base';
 
@@ -26,12 +26,12 @@ const WATCH = Symbol.for('nest-rocketmq.transaction-host');
 const JOINING = ['REQUIRED', 'MANDATORY', 'SUPPORTS'];
 const LEAVING = ['REQUIRES_NEW', 'NOT_SUPPORTED'];
 
-/** Code that suspends the transaction, as `NOT_SUPPORTED` does through this method, means its sends to leave at once. They need no warning. */
+/** Code that suspends the transaction, as `NOT_SUPPORTED` does through this method, means its sends to leave at once. */
 function allowSuspendedSends<Tx>(host: Host<Tx>): void {
   if (!hasMethods(host, 'withoutTransaction')) return;
   const suspend = host.withoutTransaction.bind(host);
   override(host, 'withoutTransaction', <T>(...args: unknown[]) =>
-    host.isTransactionActive() ? outsideUnjoined(() => suspend<T>(...args)) : suspend<T>(...args),
+    host.isTransactionActive() ? outsideOwn(() => suspend<T>(...args)) : suspend<T>(...args),
   );
 }
 

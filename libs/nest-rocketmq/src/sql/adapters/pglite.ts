@@ -1,7 +1,8 @@
+import type { OwnTransaction } from '../../unit-of-work/own-transaction.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
 import { overlay, override, withPlaceholders } from './pools.js';
-import { noteStatements } from './statement-watch.js';
+import { runStatement } from './statement-watch.js';
 
 /** What a PGlite database and its transactions have in common. */
 export interface PgliteQueries {
@@ -33,9 +34,9 @@ function viewOf(opened: PgliteQueries, participant: Participant): PgliteQueries 
 export const pgliteConnection = (opened: PgliteQueries): GuardedConnection => ({ view: (participant) => viewOf(opened, participant) });
 
 /** drizzle sends all statements of a transaction through `query`, including those that end it or make it read-only. */
-function watched(opened: PgliteQueries, watch: TransactionWatch): PgliteQueries {
-  const query: PgliteQueries['query'] = (text, ...args) => (noteStatements(watch, 'postgres', text), opened.query(text, ...args));
-  return watch.isActive ? overlay(opened, { query }) : opened;
+function watched(opened: PgliteQueries, own: OwnTransaction | undefined): PgliteQueries {
+  const query: PgliteQueries['query'] = (text, ...args) => runStatement(own, 'postgres', text, () => opened.query(text, ...args));
+  return own === undefined ? opened : overlay(opened, { query });
 }
 
 export function interceptPglite(target: object, find: FindTransaction, watch: TransactionWatch): void {
@@ -51,7 +52,8 @@ export function interceptPglite(target: object, find: FindTransaction, watch: Tr
   const begin = database.transaction.bind(database);
   override(database, 'transaction', async (work) => {
     const transaction = find();
-    const alone = () => begin((opened) => work(watched(opened as PgliteQueries, watch)));
+    const { opening } = watch;
+    const alone = () => begin((opened) => work(watched(opened as PgliteQueries, opening)));
     return transaction?.route(() => transaction.joinOnView(work), alone) ?? alone();
   });
 }

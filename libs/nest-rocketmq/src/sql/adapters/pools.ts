@@ -1,5 +1,5 @@
 // No adapter imports its library: each describes the part that it uses.
-import type { EventEmitter } from 'node:events';
+import { EventEmitter } from 'node:events';
 import { lostConnectionError } from '../../supervision/driver-errors.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import { assertCommitted, type DatabaseAdapter, type DatabaseDialect } from '../base/database-adapter.js';
@@ -60,6 +60,19 @@ export type Callback = (error: Error | null, result?: unknown) => void;
 
 export const called = (call: (callback: Callback) => unknown) =>
   new Promise((resolve, reject) => void call((error, result) => (error ? reject(error) : resolve(result))));
+
+/** Stands for the result of a delayed call with a callback. That of `mysql2` is an emitter, which Sequelize configures. */
+export const pendingCommand = (): unknown => new EventEmitter();
+
+/** Delays a call of a driver that returns a promise, takes a callback, or returns nothing that is used. */
+export function later(turn: Promise<unknown>, args: readonly unknown[], run: () => unknown): unknown {
+  const callback = args.at(-1);
+  // The emitter of `mysql2` has a `then` method that throws.
+  const result = turn.then(() => [run()].find((returned) => !isEmitter(returned)));
+  if (typeof callback !== 'function') return result;
+  result.catch(callback as (error: unknown) => void);
+  return pendingCommand();
+}
 
 /** Only the `error` event tells why a server has closed an idle connection. This listener goes first, because TypeORM's releases the connection. */
 export function watchConnection(connection: unknown, onLost: (error: Error) => void): () => void {

@@ -9,7 +9,7 @@ import { ANY_TABLE } from '../base/statement-classifier.js';
 import { hasMethods, override, withPlaceholders } from './pools.js';
 import { prismaPool } from './prisma-pool.js';
 import { engineSavepoints, runNested, type Engine } from './prisma-savepoint.js';
-import { noteStatements } from './statement-watch.js';
+import { runStatement } from './statement-watch.js';
 import { isolationLevelIn, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import { isPrisma8 } from '../../unit-of-work/unjoined-clients.js';
@@ -105,7 +105,10 @@ function writesRelation(root: Client, { model = '', args }: Request): boolean {
   return root._runtimeDataModel.models[model]?.fields.some(({ name, kind }) => kind === 'object' && isWritten(name)) === true;
 }
 
-function interceptRequests(root: Client, open: OpenTransactions, find: FindTransaction, note: (text: string) => void): void {
+/** Runs a raw statement in a transaction that the application has opened. */
+type RunRaw = (handle: Handle, text: string, send: () => Promise<unknown>) => Promise<unknown>;
+
+function interceptRequests(root: Client, open: OpenTransactions, find: FindTransaction, runRaw: RunRaw): void {
   const execute = root._executeRequest;
   override(root, '_executeRequest', async function (request) {
     const { transaction: given, action } = request;
@@ -118,9 +121,9 @@ function interceptRequests(root: Client, open: OpenTransactions, find: FindTrans
     };
     const own = open.get(given?.id);
     if (own !== undefined) return run({ participant: own.root, ...(given as Handle), kind: 'itx' });
-    if (given !== undefined && action.endsWith('Raw')) note(statementOf(root, request)[0]);
     const isOrdinary = given === undefined || hasOutlived(given);
     const alone = () => execute.call(this, isOrdinary ? { ...request, transaction: undefined } : request);
+    if (!isOrdinary && action.endsWith('Raw')) return runRaw(given, statementOf(root, request)[0], alone);
     const transaction = isOrdinary ? find() : undefined;
     if (transaction === undefined) return alone();
     const joined = () => {
@@ -149,10 +152,9 @@ function interceptTransactions(root: Client, open: OpenTransactions, find: FindT
   const begin = root._transactionWithCallback;
   override(root, '_transactionWithCallback', async function (call) {
     const outer = await handleOf(this);
-    const alone = () =>
-      outer === undefined
-        ? watch.open(call.callback, (callback) => begin.call(this, { ...call, callback: callback as Interactive['callback'] }))
-        : begin.call(this, call);
+    const beginWith = (callback: (client: Client) => unknown) =>
+      begin.call(this, { ...call, callback: callback as Interactive['callback'] });
+    const alone = () => (outer === undefined ? watch.open(call.callback, beginWith) : watch.nest(call.callback, beginWith));
     const own = open.get(outer?.id);
     if (own !== undefined)
       return own.nest(() => runNested(outer?.participant ?? own.root, own.server.savepoints, () => call.callback(this)));
@@ -217,7 +219,13 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
   const intercept = (find: FindTransaction, watch: TransactionWatch) => {
     const open: OpenTransactions = new Map();
     Reflect.defineProperty(root, OPEN, { value: open, configurable: true });
-    interceptRequests(root, open, find, (text) => noteStatements(watch, dialect, text));
+    interceptRequests(root, open, find, async ({ id }, text, send) => {
+      const own = watch.current;
+      // The calling code may also hold the client of another transaction.
+      const isOwn =
+        own !== undefined && hasMethods(own.client, '_createPrismaPromise') && (await handleOf(own.client as Client))?.id === id;
+      return runStatement(isOwn ? own : undefined, dialect, text, send);
+    });
     interceptTransactions(root, open, find, watch);
     interceptBatches(root, find);
   };

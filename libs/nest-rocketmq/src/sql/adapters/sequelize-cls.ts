@@ -1,21 +1,10 @@
-// With `Sequelize.useCLS`, every query uses the transaction of its context, even inside `database.transaction`. Sends and hooks must follow it too.
+// With `Sequelize.useCLS`, every query uses the transaction of its context, even inside `database.transaction`. So that method sets a savepoint.
 import { isStrict } from '../../unit-of-work/isolation-level.js';
-import type { Guard, OwnTransactions } from '../base/interception.js';
+import type { Guard } from '../base/interception.js';
 import { ownerOf, type Connection } from './library-pool.js';
 import { called, hasMethods, ignore, wrapMethod, type Methods } from './pools.js';
-import { overrideShared } from './shared-methods.js';
 
-const AROUND = Symbol.for('nest-rocketmq.around-transaction');
-const ENDING = Symbol.for('nest-rocketmq.transaction-ending');
 const LAST_NESTED = Symbol.for('nest-rocketmq.last-nested');
-
-type EndListener = (isCommitted: boolean) => Promise<void>;
-
-/** The code that waits for the end of one transaction. */
-interface Ending {
-  readonly listeners: EndListener[];
-  beforeRelease?: () => unknown;
-}
 
 export interface Transaction extends Methods<'afterCommit' | 'commit' | 'rollback' | 'cleanup' | 'forceCleanup'> {
   readonly sequelize: ClsSequelize;
@@ -25,20 +14,16 @@ export interface Transaction extends Methods<'afterCommit' | 'commit' | 'rollbac
   readonly options: { readonly readOnly?: boolean; readonly isolationLevel?: string };
   savepoints: unknown[];
   name: string;
-  [ENDING]?: Ending;
   [LAST_NESTED]?: Promise<unknown>;
 }
 
 export interface ClsSequelize extends Methods<'transaction'> {
   readonly connectionManager: object;
-  [AROUND]?: Parameters<OwnTransactions<unknown>['wrapWith']>[0];
 }
 
 const namespaceOf = (sequelize: object) => (sequelize.constructor as { _cls?: Methods<'get' | 'set' | 'run'> })._cls;
 
 export const rootOf = (transaction: Transaction): Transaction => (transaction.parent ? rootOf(transaction.parent) : transaction);
-
-const isRolledBack = ({ finished, parent }: Transaction): boolean => finished === 'rollback' || (parent ? isRolledBack(parent) : false);
 
 /** An injected instance may be a proxy, but its connection manager is not. */
 export const isSameSequelize = (given: unknown, { connectionManager }: ClsSequelize): boolean =>
@@ -59,33 +44,6 @@ export const isClsTransaction = (given: unknown): given is Transaction =>
 /** Rejects after a failed statement in PostgreSQL, whose COMMIT would then roll back without an error. */
 const probe = ({ connection }: Transaction) => called((done) => connection.query('SELECT 1', done));
 
-/** Sequelize's own hooks also run after a failed commit and at the end of a savepoint. It calls `cleanup` only when the server has confirmed the end. */
-export function endingOf(transaction: Transaction): Ending {
-  if (transaction[ENDING] !== undefined) return transaction[ENDING];
-  const ending: Ending = (transaction[ENDING] = { listeners: [] });
-  const { parent } = transaction;
-  let isConfirmed = false;
-  const report = (listener: EndListener, isCommitted: boolean) => (isCommitted && parent ? onEnd(parent, listener) : listener(isCommitted));
-  wrapMethod(transaction, 'cleanup', (cleanup) => ((isConfirmed = true), ending.beforeRelease?.(), cleanup()));
-  for (const name of ['commit', 'rollback'] as const) {
-    const end = transaction[name].bind(transaction);
-    overrideShared(transaction, name, async () => {
-      // After a deadlock in MySQL, Sequelize ends a transaction twice.
-      const listeners = ending.listeners.splice(0);
-      if (listeners.length === 0) return end();
-      const canCommit = name === 'commit' && (Boolean(parent) || (await probe(transaction).then(Boolean, () => false)));
-      let ended = Promise.resolve(end());
-      for (const listener of listeners) ended = ended.finally(() => report(listener, isConfirmed && canCommit));
-      return ended;
-    });
-  }
-  return ending;
-}
-
-function onEnd(transaction: Transaction, listener: EndListener): void {
-  endingOf(transaction).listeners.push(listener);
-}
-
 /** If a savepoint cannot be rolled back, as after a deadlock in MySQL, the whole transaction is lost. Its later statements must not commit alone. */
 async function inSavepoint<T>(nested: Transaction, work: (transaction: Transaction) => PromiseLike<T>): Promise<T> {
   const root = rootOf(nested);
@@ -95,17 +53,14 @@ async function inSavepoint<T>(nested: Transaction, work: (transaction: Transacti
   return result;
 }
 
-/** Whether sends join the managed transactions, which CLS holds. */
-export const takesSends = (sequelize: ClsSequelize): boolean => sequelize[AROUND] !== undefined && namespaceOf(sequelize) !== undefined;
-
 /** Runs the callback of a managed transaction. */
-export function withJoinedSends(sequelize: ClsSequelize, work: () => Promise<unknown>): Promise<unknown> {
+export function withSavepointNames(sequelize: ClsSequelize, work: () => Promise<unknown>): Promise<unknown> {
   const current = currentOf(sequelize);
   if (current === undefined) return work();
   // Sequelize numbers the savepoints of each depth from 1, and gives a parent the name of its child, so a rollback would stop at the child.
   const { name } = current;
   if (current.parent) current.savepoints = current.parent.savepoints;
-  return (sequelize[AROUND]?.(work, () => isRolledBack(current)) ?? work()).finally(async () => {
+  return work().finally(async () => {
     await current[LAST_NESTED];
     current.name = name;
   });
@@ -125,8 +80,6 @@ export const clsGuard = (sequelize: ClsSequelize): Pick<Guard<Transaction>, 'own
       parent[LAST_NESTED] = result.catch(ignore);
       return result;
     },
-    onEnd,
-    wrapWith: (around) => void (sequelize[AROUND] = around),
   },
   suspend(work) {
     const namespace = namespaceOf(sequelize);

@@ -5,15 +5,23 @@ import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import { type FindTransaction, type Guard } from '../base/interception.js';
 import { libraryPoolAdapter, ownerOf, type Connection } from './library-pool.js';
-import { hasMethods, wrapMethod, type Method, type Methods } from './pools.js';
-import { clsGuard, isSameSequelize, takesSends, withJoinedSends, type ClsSequelize, type Transaction } from './sequelize-cls.js';
+import { hasMethods, override, wrapMethod, type Method, type Methods } from './pools.js';
+import { clsGuard, isSameSequelize, rootOf, withSavepointNames, type ClsSequelize, type Transaction } from './sequelize-cls.js';
 import { sequelizePoolState, type SequelizeManager } from './watched-library-pools.js';
 
 interface Sequelize extends ClsSequelize {
-  readonly Sequelize: { readonly Transaction: new (sequelize: Sequelize) => Transaction };
+  readonly Sequelize: { readonly Transaction: new (sequelize: Sequelize) => Transaction; readonly Model: Methods<'runHooks'> };
   readonly options: { dialect: string; native?: boolean; schema?: string; isolationLevel?: IsolationLevel | null };
   readonly connectionManager: SequelizeManager & Methods<'getConnection' | 'releaseConnection'>;
 }
+
+interface TransactionOptions {
+  readonly transaction?: Transaction;
+  readonly isolationLevel?: IsolationLevel;
+  readonly readOnly?: boolean;
+}
+
+const OWN = Symbol.for('nest-rocketmq.sequelize-own-transaction');
 
 /** Hooks wait for the real commit. Sequelize still decides whether those of an inner transaction are due. */
 function deferHooks(opened: Transaction, isInner = true): Transaction {
@@ -26,19 +34,41 @@ function deferHooks(opened: Transaction, isInner = true): Transaction {
   return opened;
 }
 
+/** A hook of a model belongs to the transaction in its options, such as the one that `findOrCreate` opens. All instances share the base class. */
+function followInHooks(model: Methods<'runHooks'>): void {
+  if (OWN in model || !Reflect.defineProperty(model, OWN, { value: true })) return;
+  const { runHooks } = model;
+  override(model, 'runHooks', function (this: unknown, ...args) {
+    const run = () => runHooks.apply(this, args);
+    const { transaction } = Object(args.findLast((arg) => typeof arg === 'object')) as { transaction?: Transaction | null };
+    const within = transaction ? (Reflect.get(rootOf(transaction), OWN) as ((work: () => unknown) => unknown) | undefined) : undefined;
+    return within === undefined ? run() : within(run);
+  });
+}
+
+/** Nothing shows which other code belongs to an unmanaged transaction. */
+async function beginUnmanaged(watch: TransactionWatch, begin: () => unknown, isReadOnly: boolean): Promise<Transaction> {
+  if (!watch.isActive || isReadOnly) return (await begin()) as Transaction;
+  const own = watch.create();
+  const opened = (await watch.within(own, begin)) as Transaction;
+  // `findOrCreate` sets a savepoint in the transaction that it is given.
+  if (own.connection !== undefined) Reflect.defineProperty(opened, OWN, { value: (work: () => unknown) => watch.within(own, work) });
+  return opened;
+}
+
 function interceptTransactions(sequelize: Sequelize, find: FindTransaction, watch: TransactionWatch): void {
-  const canRollBack = (opened: Transaction) => opened.finished === undefined && opened.options.readOnly !== true && !takesSends(sequelize);
+  followInHooks(sequelize.Sequelize.Model);
   wrapMethod(sequelize, 'transaction', async (begin, first: unknown, second?: Method) => {
     const [options, work] = typeof first === 'function' ? [undefined, first as Method] : [first, second];
-    if (!work) return deferHooks((await begin(options)) as Transaction);
-    const { transaction: parent, isolationLevel } = Object(options) as { transaction?: Transaction; isolationLevel?: IsolationLevel };
+    const { transaction: parent, isolationLevel, readOnly = false } = Object(options) as TransactionOptions;
+    if (!work) return deferHooks(await beginUnmanaged(watch, () => begin(options), readOnly));
     const runWith = (callback: (opened: Transaction) => unknown) =>
       begin(options, (opened: Transaction) =>
-        withJoinedSends(sequelize, async () => await callback(deferHooks(opened))),
+        withSavepointNames(sequelize, async () => await callback(deferHooks(opened))),
       ) as Promise<unknown>;
     const run = () => runWith(work);
-    if (parent) return ownerOf(parent.connection)?.nest(run) ?? run();
-    const [outer, alone] = [find(), () => watch.open(work, runWith, canRollBack)];
+    if (parent) return ownerOf(parent.connection)?.nest(run) ?? watch.nest(work, runWith);
+    const [outer, alone] = [find(), () => watch.open(work, runWith, { isReadOnly: readOnly })];
     return outer?.route(() => outer.enclose(run, isolationLevel ?? undefined), alone) ?? alone();
   });
 }

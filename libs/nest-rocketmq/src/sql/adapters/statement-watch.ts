@@ -1,59 +1,161 @@
-// Applications begin and end transactions, and make them read-only, with statements of which their library knows nothing. All of these pass through
-// the connections of `pg` and `mysql2`, so the watch learns of them there.
+// Every statement that begins or ends one of the application's own transactions or savepoints passes through a connection of `pg` or `mysql2`,
+// whether a library or the application has written it. So that is where it waits for the transaction's sends, and where its result is learned.
+import type { OwnConnection, OwnTransaction } from '../../unit-of-work/own-transaction.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { DatabaseDialect } from '../base/database-adapter.js';
-import { startOf, statementsOf, type Statement } from '../base/statement-classifier.js';
-import { hasMethods, isEmitter, override, textOf, type Methods } from './pools.js';
+import { savepointOf, startOf, statementsOf, type Statement, type StatementKind } from '../base/statement-classifier.js';
+import { called, hasMethods, ignore, isEmitter, later, override, pendingCommand, textOf, type Callback, type Methods } from './pools.js';
 import { overrideShared } from './shared-methods.js';
 
 const WATCHED = Symbol.for('nest-rocketmq.statement-watch');
 /** Spares almost all other statements the classifier. */
-const CONTROL = /^(BEGIN|START|COMMIT|END|ROLLBACK|ABORT|SET|PREPARE|ALTER|CREATE|DROP|RENAME|TRUNCATE|LOCK)\b/i;
+const CONTROL = /^(BEGIN|START|COMMIT|END|ROLLBACK|ABORT|SAVEPOINT|RELEASE|SET|PREPARE|ALTER|CREATE|DROP|RENAME|TRUNCATE|LOCK)\b/i;
+/** A second BEGIN commits in MySQL, and has no effect in PostgreSQL. */
+const ENDS: Readonly<Record<DatabaseDialect, readonly StatementKind[]>> = {
+  postgres: ['commit', 'rollback', 'script'],
+  mysql: ['commit', 'rollback', 'committing', 'begin'],
+};
+
+type Send = (args: readonly unknown[]) => unknown;
 
 const isReadOnly = ({ head }: Statement) =>
   /^(BEGIN|START|SET)\b.*(\bREAD\s+ONLY|\b((DEFAULT_)?TRANSACTION|TX)_READ_ONLY\s*(=|TO)\s*'?(ON|TRUE|1))\b/s.test(head);
-const isBoundary = ({ kind }: Statement) => ['begin', 'commit', 'rollback', 'committing', 'script'].includes(kind);
 
-/** Dismisses the transactions of the calling code if the text changes their state. @returns the statements that do */
-export function noteStatements(watch: TransactionWatch, dialect: DatabaseDialect, text: string): Statement[] {
-  const changes = CONTROL.test(text.slice(startOf(text)))
-    ? statementsOf(dialect, text).filter((one) => isBoundary(one) || isReadOnly(one))
-    : [];
-  if (changes.length > 0) watch.dismiss();
-  return changes;
+const controlIn = (dialect: DatabaseDialect, text: string) => (CONTROL.test(text.slice(startOf(text))) ? statementsOf(dialect, text) : []);
+
+/** @returns whether one of the statements concerns a savepoint */
+function noteSavepoints(own: OwnTransaction, statements: readonly Statement[]): boolean {
+  let isFound = false;
+  for (const statement of statements) {
+    const { kind } = statement;
+    if (kind !== 'savepoint' && kind !== 'release' && kind !== 'rollback to') continue;
+    own.noteSavepoint(kind, savepointOf(statement));
+    isFound = true;
+  }
+  return isFound;
 }
 
-/** What the statements on one connection have shown since it left the pool. */
+/** For a library whose connections cannot be watched: sends a statement of the application's transaction. */
+export async function runStatement<T>(
+  own: OwnTransaction | undefined,
+  dialect: DatabaseDialect,
+  text: string,
+  send: () => Promise<T>,
+): Promise<T> {
+  const statements = own === undefined ? [] : controlIn(dialect, text);
+  if (own === undefined || statements.length === 0 || own.state.isClosed) return send();
+  if (statements.some(isReadOnly)) own.isFollowed = false;
+  const end = statements.find(({ kind }) => ENDS[dialect].includes(kind));
+  // If the commit is refused, the error reaches the library's callback, which rolls back.
+  if (end !== undefined) return own.runEnd(end.kind !== 'rollback', send);
+  if (noteSavepoints(own, statements)) await own.sendsWritten();
+  return send();
+}
+
+/** Follows the application's transactions on one connection. */
 class Lease {
-  /** The transaction that the application has begun by hand. */
-  private current: { use?: () => void } | undefined;
+  private readonly dialect: DatabaseDialect;
+  private own: OwnTransaction | undefined;
+  /** Set if the application has begun the transaction by hand. */
+  private use: (() => void) | undefined;
   /** A statement may also set the access mode of the next transaction, or of the whole session. */
   private mayBeReadOnly = false;
+  /** While a statement waits for sends, all later ones wait behind it, because code that does not await its calls relies on their order. */
+  private queue: Promise<unknown> | undefined;
 
+  /** @param query calls the driver's own method */
   constructor(
     private readonly connection: Connection,
     private readonly watch: TransactionWatch,
     private readonly isByHand: boolean,
-  ) {}
-
-  get isInTransaction(): boolean {
-    return this.current !== undefined;
+    private readonly query: Send,
+  ) {
+    this.dialect = hasMethods(connection, 'beginTransaction') ? 'mysql' : 'postgres';
   }
 
-  note(changes: readonly Statement[]): void {
-    this.mayBeReadOnly ||= changes.some(isReadOnly);
-    if (changes.length > 0) this.current = undefined;
-    if (this.mayBeReadOnly) return this.watch.dismiss();
-    if (changes.length === 0) return this.current?.use?.();
-    if (!this.isByHand || changes.at(-1)?.kind !== 'begin' || !this.watch.isActive) return;
-    const begun: { use?: () => void } = (this.current = {});
-    // A pool of `mysql2` has no event for a connection that the application destroys.
-    begun.use = this.watch.begin(() => this.current === begun && this.connection.stream?.writable !== false);
+  run(args: readonly unknown[], send: Send): unknown {
+    const { own, watch, dialect } = this;
+    const text = textOf(args[0]);
+    // The module begins each of its transactions with a list of statements, which is costly to parse.
+    const statements = own !== undefined || watch.isActive || /READ[\s_]+ONLY/i.test(text) ? controlIn(dialect, text) : [];
+    const end = own && statements.find(({ kind }) => ENDS[dialect].includes(kind));
+    const hasSavepoint = own !== undefined && noteSavepoints(own, statements);
+    this.note(statements, end !== undefined);
+    if (own === undefined) return this.inTurn(args, send);
+    if (end === undefined) return this.inTurn(args, send, hasSavepoint ? own.sendsWritten() : undefined);
+    if (own.isUsed) return this.finish(own, end.kind !== 'rollback', args, send);
+    own.end(end.kind !== 'rollback');
+    return this.inTurn(args, send);
   }
 
+  /** Preparing a statement does not run it. */
+  prepare(args: readonly unknown[], send: Send): unknown {
+    this.use?.();
+    return this.inTurn(args, send);
+  }
+
+  /** The connection has returned to its pool. */
   end(): void {
-    this.current = undefined;
+    this.own?.end(false);
+    this.own = this.use = undefined;
     this.mayBeReadOnly = false;
+  }
+
+  private inTurn(args: readonly unknown[], send: Send, wait?: Promise<unknown>): unknown {
+    if (wait === undefined && this.queue === undefined) return send(args);
+    const turn = Promise.all([this.queue, wait]);
+    const result = later(turn, args, () => send(args));
+    this.holdUntil(turn);
+    return result;
+  }
+
+  private holdUntil(turn: Promise<unknown>): void {
+    const queue: Promise<unknown> = turn.then(() => void (this.queue === queue && (this.queue = undefined)));
+    this.queue = queue;
+  }
+
+  private note(statements: readonly Statement[], hasEnded: boolean): void {
+    if (hasEnded) this.own = this.use = undefined;
+    this.mayBeReadOnly ||= statements.some(isReadOnly);
+    const last = statements.findLast(({ kind }) => kind === 'begin' || ENDS[this.dialect].includes(kind));
+    if (this.own === undefined && last?.kind === 'begin' && this.watch.isActive) this.begin();
+    else this.use?.();
+    if (this.mayBeReadOnly && this.own !== undefined) this.own.isFollowed = false;
+  }
+
+  private begin(): void {
+    const { watch, connection } = this;
+    const { opening } = watch;
+    // A pool of `mysql2` has no event for a connection that the application destroys.
+    const manual = opening === undefined && this.isByHand ? watch.begin(() => connection.stream?.writable !== false) : undefined;
+    [this.own, this.use] = [opening ?? manual?.own, manual?.use];
+    if (this.own !== undefined) this.own.connection = this.connectionOf(this.own);
+  }
+
+  /** After the end of the transaction, a statement would be autocommitted, or run in the transaction of the connection's next user. */
+  private connectionOf({ state }: OwnTransaction): OwnConnection {
+    const query = (text: string, values?: unknown[]) =>
+      state.hasFailed || state.isClosed ? Promise.reject(state.refusal()) : called((done) => this.query([text, values, done]));
+    return Object.assign(query, { resets: new Set<string>() });
+  }
+
+  private finish(own: OwnTransaction, isCommit: boolean, args: readonly unknown[], send: Send): unknown {
+    const callback = typeof args.at(-1) === 'function' ? (args.at(-1) as Callback) : undefined;
+    let onSent = ignore as () => void;
+    const sendLast = (last: (done: Callback) => unknown) => {
+      const sent = called(last);
+      for (const text of own.connection?.resets ?? []) this.query([text, ignore]);
+      onSent();
+      return sent;
+    };
+    const end = () => sendLast((done) => send([...(callback === undefined ? args : args.slice(0, -1)), done]));
+    const run = () => own.runEnd(isCommit, end, () => sendLast((done) => this.query(['ROLLBACK', done])));
+    const { queue } = this;
+    this.holdUntil(new Promise<void>((resolve) => (onSent = resolve)));
+    const ended = queue?.then(run) ?? run();
+    if (callback === undefined) return ended;
+    ended.then((result) => callback(null, result), callback);
+    return pendingCommand();
   }
 }
 
@@ -64,27 +166,25 @@ type Connection = Methods<'query' | 'execute' | 'prepare'> & {
 
 /**
  * Call it whenever the pool lends the connection. Its methods are wrapped only the first time.
- * @param isByHand whether the application itself sends BEGIN on this connection. A library reports its transactions through `TransactionWatch.open`
+ * @param isByHand whether the application itself sends BEGIN on this connection. A library announces its transactions to the watch
  */
 export function watchConnectionStatements(given: unknown, watch: TransactionWatch, isByHand = false): void {
   const connection = given as Connection;
   if (!hasMethods(connection, 'query')) return;
   if (connection[WATCHED] !== undefined) return connection[WATCHED].end();
-  const dialect = hasMethods(connection, 'beginTransaction') ? 'mysql' : 'postgres';
-  const lease = new Lease(connection, watch, isByHand);
+  const originalOf = (name: keyof Methods<'query' | 'execute' | 'prepare'>) => {
+    const own = Object.hasOwn(connection, name) ? connection[name] : undefined;
+    // Each call looks the method up again, because tracing libraries patch the prototype.
+    return (args: readonly unknown[], self: unknown = connection): unknown =>
+      Reflect.apply(own ?? (Object.getPrototypeOf(connection) as Connection)[name], self, args);
+  };
+  const lease = new Lease(connection, watch, isByHand, originalOf('query'));
   override(connection, WATCHED, lease);
   for (const name of (['query', 'execute', 'prepare'] as const).filter((method) => hasMethods(connection, method))) {
-    const own = Object.hasOwn(connection, name) ? connection[name] : undefined;
+    const original = originalOf(name);
     overrideShared(connection, name, function (this: unknown, ...args) {
-      const text = textOf(args[0]);
-      // The module begins each of its transactions with a list of statements, which is costly to parse. While the watch is not active, a statement
-      // matters only if it can end a transaction that was begun by hand, or make a later one read-only.
-      if (watch.isActive || lease.isInTransaction || /READ[\s_]+ONLY/i.test(text)) {
-        const changes = noteStatements(watch, dialect, text);
-        if (this === connection) lease.note(changes);
-      }
-      // Each call looks the method up again, because tracing libraries patch the prototype.
-      return Reflect.apply(own ?? (Object.getPrototypeOf(connection) as Connection)[name], this, args);
+      if (this !== connection) return original(args, this);
+      return name === 'prepare' ? lease.prepare(args, original) : lease.run(args, original);
     });
   }
 }
@@ -95,5 +195,5 @@ export function watchPoolStatements(pool: unknown, watch: TransactionWatch, isBy
   Reflect.defineProperty(pool, WATCHED, { value: true, configurable: true });
   pool.on('acquire', (connection) => watchConnectionStatements(connection, watch, isByHand));
   // `pg` passes an error before the client.
-  if (isByHand) pool.on('release', (...args: unknown[]) => (Object(args.at(-1)) as Connection)[WATCHED]?.end());
+  pool.on('release', (...args: unknown[]) => (Object(args.at(-1)) as Connection)[WATCHED]?.end());
 }

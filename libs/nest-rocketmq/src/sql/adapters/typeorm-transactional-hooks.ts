@@ -2,6 +2,7 @@
 import type { EventEmitter } from 'node:events';
 import { dirname, join } from 'node:path';
 import { TransactionEndedError } from '../../common/errors.js';
+import { outsideOwn } from '../../connection/send-scope.js';
 import type { FindTransaction, GuardedTransaction } from '../base/interception.js';
 import { wrapMethod, type Methods } from './pools.js';
 
@@ -13,6 +14,7 @@ export const HOOKS_NOT_FOUND =
   'the hooks of typeorm-transactional, such as runOnTransactionCommit, run before an idempotent listener or database.transaction has committed, because ' +
   'the adapter cannot find that package. Keep it out of your bundle and pass its own runInTransaction, or use database.afterCommit() instead of the hooks';
 
+const SEPARATE = Symbol.for('nest-rocketmq.separate-hooks');
 const ENTRY = /typeorm-transactional[\\/]dist[\\/]index\.js$/;
 
 /**
@@ -42,13 +44,21 @@ function moveToEnd(emitter: EventEmitter, transaction: GuardedTransaction): void
   });
 }
 
+/** The hooks of an independent transaction run in the context of its caller, but do not belong to the caller's transaction. */
+function separate(emitter: EventEmitter, work: object): void {
+  wrapMethod(emitter as unknown as Methods<'emit'>, 'emit', (emit, ...args) => outsideOwn(() => emit(...args)));
+  Reflect.defineProperty(work, SEPARATE, { value: true });
+}
+
+export const hasSeparateHooks = (work: object): boolean => SEPARATE in work;
+
 /** The hooks of a method that fails are left to the package, because its rollback is final. */
 export function deferHooks(manager: object, find: FindTransaction, currentHooks: CurrentHooks): void {
   wrapMethod(manager as Methods<'transaction'>, 'transaction', (begin, ...args) => {
     const work = args.at(-1) as (manager: unknown) => Promise<unknown>;
-    const isJoined = typeof work === 'function' && work.name === 'transactionCallback' && find() !== undefined;
-    const emitter = isJoined ? emitterOf(currentHooks) : undefined;
+    const emitter = typeof work === 'function' && work.name === 'transactionCallback' ? emitterOf(currentHooks) : undefined;
     if (emitter === undefined) return begin(...args);
+    if (find() === undefined) return (separate(emitter, work), begin(...args));
     const transactionCallback = async (inner: unknown) => {
       const result = await work(inner);
       const transaction = find();

@@ -8,8 +8,9 @@ import { pgConnection, surviveLostConnections, type PgDriverClient } from './pg.
 import { hasMethods, override, poolOf, wrapMethod, type DriverPool, type Method } from './pools.js';
 import { watchPoolStatements } from './statement-watch.js';
 import { watchedPool } from './watched-pools.js';
-import { deferHooks, findHooks, HOOKS_NOT_FOUND } from './typeorm-transactional-hooks.js';
+import { deferHooks, findHooks, hasSeparateHooks, HOOKS_NOT_FOUND } from './typeorm-transactional-hooks.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
+import type { OwnTransaction } from '../../unit-of-work/own-transaction.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { NoInfer } from 'rocketmq-core/internal/base';
 
@@ -38,6 +39,8 @@ interface QueryRunner extends TypeOrmManager {
   data: unknown;
   connect: () => Promise<unknown>;
   startTransaction: Method;
+  commitTransaction: Method;
+  rollbackTransaction: Method;
   release: () => Promise<void>;
   stream: (...args: unknown[]) => Promise<unknown>;
 }
@@ -195,19 +198,25 @@ function join(source: Source, runner: QueryRunner, transaction: GuardedTransacti
 
 /** A runner may be used for several transactions, one after the other. A second call of `startTransaction` within one sets a savepoint. */
 function watchRunner(runner: QueryRunner, watch: TransactionWatch): void {
-  let begun: { use?: () => void } | undefined;
-  wrapMethod(runner, 'startTransaction', (start, ...args) => {
-    if (runner.isTransactionActive) return start(...args);
-    if (begun === undefined) {
-      // Code uses the transaction through the manager, or through `query`, which calls `connect` at once.
-      let { manager } = runner;
-      Reflect.defineProperty(runner, 'manager', { get: () => (begun?.use?.(), manager), set: (other: Transactions) => (manager = other) });
-      wrapMethod(runner, 'connect', (connect) => (begun?.use?.(), connect()));
+  let begun: { readonly own: OwnTransaction; use?: () => void } | undefined;
+  const watchUse = () => {
+    // Code uses the transaction through the manager, or through `query`, which calls `connect` at once. `save` calls its hooks through the broadcaster.
+    for (const name of ['manager', 'broadcaster'] as const) {
+      let member: unknown = runner[name];
+      Reflect.defineProperty(runner, name, { get: () => (begun?.use?.(), member), set: (other: unknown) => (member = other) });
     }
-    const current: typeof begun = (begun = {});
-    const use = watch.begin(() => begun === current && runner.isTransactionActive && !runner.isReleased);
+    wrapMethod(runner, 'connect', (connect) => (begun?.use?.(), connect()));
+    for (const name of ['commitTransaction', 'rollbackTransaction'] as const)
+      wrapMethod(runner, name, (end) => (begun === undefined ? end() : watch.within(begun.own, end)));
+  };
+  wrapMethod(runner, 'startTransaction', (start, ...args) => {
+    if (runner.isTransactionActive || watch.opening !== undefined || !watch.isActive) return start(...args);
+    if (begun === undefined) watchUse();
+    // The pool of a replica is not watched, so its transactions get no connection.
+    const { own, use } = watch.begin(() => own.connection !== undefined && !runner.isReleased);
+    const current: typeof begun = (begun = { own });
     // TypeORM's own START TRANSACTION is no use of the transaction.
-    return Promise.resolve(start(...args)).then(() => void (current.use = use));
+    return Promise.resolve(watch.within(own, () => start(...args))).then(() => void (current.use = use));
   });
 }
 
@@ -217,11 +226,11 @@ function openWatched(source: Source, watch: TransactionWatch, begin: Transaction
   if (work === undefined) return begin(...args);
   // typeorm-transactional turns the manager into a getter, which shows whether the calling code has suspended the transaction of this callback.
   const isAmbient = work.name === 'transactionCallback' && Object.getOwnPropertyDescriptor(source, 'manager')?.get !== undefined;
-  // Its commit hooks run later in the context of the caller, where they cannot be told from the rest of an outer transaction.
-  if (isAmbient) watch.dismiss();
-  const canRollBack = ({ queryRunner }: Transactions) =>
-    queryRunner?.isTransactionActive === true && (!isAmbient || source.manager.queryRunner === queryRunner);
-  return watch.open(work, (watched) => begin(...args.map((arg) => (arg === work ? watched : arg))), canRollBack);
+  // Without its own adapter, its commit hooks cannot be told from the rest of an outer transaction.
+  const outer = isAmbient && !hasSeparateHooks(work) ? watch.current : undefined;
+  if (outer?.state.isOpen === true) outer.isFollowed = false;
+  const isCurrent = ({ queryRunner }: Transactions) => !isAmbient || source.manager.queryRunner === queryRunner;
+  return watch.open(work, (watched) => begin(...args.map((arg) => (arg === work ? watched : arg))), { isCurrent });
 }
 
 function intercept(source: Source, find: FindTransaction, watch: TransactionWatch): void {

@@ -1,3 +1,4 @@
+import { MARKS } from '../../outbox/ordered-topics.js';
 import type { OutboxMessage } from '../../outbox/outbox-store.js';
 import { rowsOf, type KeyLock, type Query } from './database-adapter.js';
 import type { SessionSql } from './driver-pool.js';
@@ -69,12 +70,21 @@ export interface LogSql extends TableSql {
   stateOf(query: Query, id: string): Promise<Decision | undefined>;
   /** The distinct topics of the latest rows. */
   recentTopics(query: Query, rows: number): Promise<string[]>;
+  markedTopics(query: Query): Promise<string[]>;
 }
 
-/** The same statement in both dialects. */
-export async function recentTopics(query: Query, table: string, rows: number): Promise<string[]> {
-  const recent = `SELECT DISTINCT topic FROM (SELECT topic FROM ${table} ORDER BY expires_at DESC LIMIT ${rows}) AS recent`;
-  return rowsOf<{ topic: string }>(await query(recent)).map(({ topic }) => textOf(topic));
+export const topicsIn = (result: unknown): string[] => rowsOf<{ topic: string }>(result).map(({ topic }) => textOf(topic));
+
+const IS_MARK = `id > '${MARKS.after}' AND id < '${MARKS.before}'`;
+
+/** The same statements in both dialects. */
+export function topicsOfLog(table: string): Pick<LogSql, 'recentTopics' | 'markedTopics'> {
+  const recent = (rows: number) =>
+    `SELECT DISTINCT topic FROM (SELECT id, topic FROM ${table} ORDER BY expires_at DESC LIMIT ${rows}) AS recent WHERE NOT (${IS_MARK})`;
+  return {
+    recentTopics: async (query, rows) => topicsIn(await query(recent(rows))),
+    markedTopics: async (query) => topicsIn(await query(`SELECT topic FROM ${table} WHERE ${IS_MARK}`)),
+  };
 }
 
 export interface OutboxRow<Text = string> {
@@ -160,6 +170,10 @@ export type BacklogRow = Record<'waiting' | 'held' | 'failed' | 'stuck' | 'aband
 export interface OutboxSql extends TableSql {
   /** Counts the rows of the scope. `abandoned` counts the overdue rows of other destinations. */
   backlog(query: Query, scope: RowScope): Promise<BacklogRow | undefined>;
+  /** Implements `OutboxUpkeep.keyedTopics`. */
+  keyedTopics(query: Query): Promise<string[]>;
+  /** Implements `OutboxUpkeep.lastWaiting`. */
+  lastWaiting(query: Query, scope: RowScope, key: string, upTo: number): Promise<string | undefined>;
   /** Locks sorted ordering keys until the transaction ends, so that rows which are inserted afterwards follow the order of the commits. */
   lockKeys(query: Query, keys: readonly string[]): Promise<void>;
   readonly turnsOf: KeyLock['turnsOf'];

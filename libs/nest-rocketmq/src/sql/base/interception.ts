@@ -114,16 +114,13 @@ export interface Protected<Tx> {
   readonly connection: GuardedConnection;
 }
 
-/** The transactions that the application opens with a library that keeps them in the asynchronous context, and whose end can be observed. */
-export interface OwnTransactions<Tx> {
+/** The transactions that the application opens with a library that keeps them in the asynchronous context. */
+interface OwnTransactions<Tx> {
   current(): Tx | undefined;
   /** Returns the remedy if the transaction lacks this isolation level. */
   obstacle(parent: Tx, isolationLevel: IsolationLevel | undefined): string | undefined;
   /** Runs the work in a savepoint of the transaction. */
   nest<T>(parent: Tx, work: (transaction: Tx) => PromiseLike<T>): Promise<T>;
-  onEnd(transaction: Tx, listener: (isCommitted: boolean) => Promise<void>): void;
-  /** Sets or removes the function that wraps the callback of each transaction, so that its sends can join. */
-  wrapWith(around: (<T>(work: () => PromiseLike<T>, isRolledBack: () => boolean) => Promise<T>) | undefined): void;
 }
 
 export interface Guard<Tx> {

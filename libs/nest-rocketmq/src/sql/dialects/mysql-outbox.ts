@@ -4,6 +4,7 @@ import { StoreConfigurationError } from '../../common/errors.js';
 import { rowsOf, type Query } from '../base/database-adapter.js';
 import {
   sentTableOf,
+  topicsIn,
   type BacklogRow,
   RESERVED_TEXT,
   type PageRow,
@@ -20,7 +21,7 @@ import { HELD_PER_SECOND } from '../../outbox/held-positions.js';
 import { OVERDUE_SECONDS } from '../../outbox/outbox-state.js';
 import { MySqlLocks } from './mysql-locks.js';
 import { asciiOf, expiringTable, hashOf, IN_MICROS, limitIdleTime, micros, NOW, purgeOf, rowsByKey } from './mysql-sql.js';
-import { RELAY_IDLE_SECONDS } from '../../outbox/outbox-store.js';
+import { BATCH_KEY_PREFIX, RELAY_IDLE_SECONDS } from '../../outbox/outbox-store.js';
 
 export const locksTableOf = (outbox: string) => `${outbox}_locks`;
 
@@ -254,6 +255,18 @@ function inspecting(table: string): Pick<OutboxSql, 'backlog' | 'failed' | 'reso
   };
 }
 
+function waitingKeys(table: string): Pick<OutboxSql, 'keyedTopics' | 'lastWaiting'> {
+  const waiting = `FROM ${table} WHERE position > 0 AND failed_at IS NULL AND NOT ${IS_DELAYED}`;
+  return {
+    keyedTopics: async (query) =>
+      topicsIn(await query(`SELECT DISTINCT topic ${waiting} AND LOCATE(${bytes(BATCH_KEY_PREFIX)}, ordering_key) <> 1`)),
+    async lastWaiting(query, scope, key, upTo) {
+      const last = `SELECT position ${waiting} AND ${isOwn(scope)} AND ordering_hash = ? AND position <= ${upTo} ORDER BY position DESC LIMIT 1`;
+      return positionsIn(await query(last, [hashOf(key)]))[0];
+    },
+  };
+}
+
 export function outbox(table: string): OutboxSql {
   const locksTable = locksTableOf(table);
   const locks = new MySqlLocks(locksTable);
@@ -264,6 +277,7 @@ export function outbox(table: string): OutboxSql {
     ...writing(table, locks),
     ...relaying(table, locks),
     ...inspecting(table),
+    ...waitingKeys(table),
   };
 }
 

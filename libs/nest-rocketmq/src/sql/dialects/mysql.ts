@@ -1,5 +1,5 @@
 import { rowsOf, type Query } from '../base/database-adapter.js';
-import { recentTopics, textOf, type Decision, type Dialect, type LogSql, type Right } from '../base/dialect.js';
+import { topicsOfLog, textOf, type Decision, type Dialect, type LogSql, type Right } from '../base/dialect.js';
 import { keys } from './mysql-keys.js';
 import { outbox, sent } from './mysql-outbox.js';
 import { sessions } from './mysql-sessions.js';
@@ -25,7 +25,7 @@ function log(table: string): LogSql {
     decide: async (query, { id, topic, state, ttlMs }) =>
       hasInserted(await query(insert, [Buffer.from(id), Buffer.from(topic), state, micros(ttlMs)])) ? state : stateOf(query, id),
     stateOf,
-    recentTopics: (query, rows) => recentTopics(query, table, rows),
+    ...topicsOfLog(table),
   };
 }
 

@@ -1,5 +1,5 @@
 import { rowsOf, type Query } from '../base/database-adapter.js';
-import { recentTopics, type Decision, type Dialect, type LogSql, type Right } from '../base/dialect.js';
+import { topicsOfLog, type Decision, type Dialect, type LogSql, type Right } from '../base/dialect.js';
 import { keys } from './postgres-keys.js';
 import { outbox, sent } from './postgres-outbox.js';
 import { sessions } from './postgres-sessions.js';
@@ -24,7 +24,7 @@ function log(table: string): LogSql {
     purge: purgeOf(table),
     decide: async (query, { id, topic, state, ttlMs }) => stateIn(await query(insert, [id, topic, state, ttlMs])),
     stateOf: async (query, id) => stateIn(await query(`SELECT state FROM ${table} WHERE id = $1`, [id])),
-    recentTopics: (query, rows) => recentTopics(query, table, rows),
+    ...topicsOfLog(table),
   };
 }
 

@@ -1,7 +1,4 @@
-import { isConflict } from '../../supervision/driver-errors.js';
-import type { DatabaseDialect } from '../base/database-adapter.js';
 import { DatabaseScope } from '../../common/async-storages.js';
-import type { Adoption } from '../../unit-of-work/unit-of-work.js';
 import type { InnerTransaction } from './inner-transaction.js';
 
 /** What the calling code runs in. A frame without a transaction marks code that has left all transactions on purpose. */
@@ -24,38 +21,9 @@ export interface Frame<Transaction = unknown> {
   readonly isAwaited?: boolean;
   /** Defined while a library opens a transaction for the module, and true if its BEGIN may wait for the first statement. */
   readonly mayDeferBegin?: boolean;
-  /** Set while `database.transaction` is inside the transaction of a `@Transactional()` method. It waits for these sends. */
-  adoptedSends?: PromiseLike<unknown>[] | undefined;
-  /** Set while sends join a transaction that the application has opened itself. */
-  readonly adoption?: Adoption | undefined;
 }
 
 export type TransactionScope<Transaction = unknown> = DatabaseScope<Frame<Transaction>>;
-
-/** Lets the sends of the work join the transaction that the application has opened around it, and waits for them. */
-export async function runAdopted<T, Transaction>(
-  scope: TransactionScope<Transaction>,
-  dialect: DatabaseDialect,
-  adoption: Adoption,
-  work: () => PromiseLike<T>,
-): Promise<T> {
-  const outer = scope.getStore();
-  const sends: PromiseLike<unknown>[] = [];
-  const failures: { cause: unknown; isObserved: () => boolean }[] = [];
-  const fail = (cause: unknown, isObserved: () => boolean) => void failures.push({ cause, isObserved });
-  const frame: Frame<Transaction> = { ...outer, adoptedSends: sends, adoption: { ...outer?.adoption, ...adoption, fail } };
-  let result: T;
-  try {
-    result = await scope.run(frame, async () => work());
-  } finally {
-    while (sends.length > 0) await Promise.allSettled(sends.splice(0));
-    frame.adoptedSends = undefined;
-  }
-  // PostgreSQL aborts a transaction after every error, and MySQL after a deadlock.
-  const fatal = failures.find(({ cause, isObserved }) => dialect === 'postgres' || isConflict(cause) || !isObserved());
-  if (fatal !== undefined) throw fatal.cause;
-  return result;
-}
 
 const key = Symbol.for('nest-rocketmq.transaction-scope');
 

@@ -5,7 +5,7 @@ import type { Savepoints } from '../joining/savepoints.js';
 import type { Frame, TransactionScope } from '../joining/transaction-scope.js';
 import type { TransactionState } from '../../unit-of-work/transaction-state.js';
 import { bindToCaller } from '../../common/async-storages.js';
-import { outsideUnjoined } from '../../connection/send-scope.js';
+import { outsideOwn } from '../../connection/send-scope.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 
 export type HookOwner<Tx> = HookParts & { readonly scope: TransactionScope; readonly adapter: DatabaseAdapter<Tx> };
@@ -98,7 +98,7 @@ export class DeferredEffects<Tx> {
     const { scope, adapter } = this.parts.owner;
     const isUndone = this.watchCaller(isIndependent);
     const outside: EndHook = (isCommitted) => {
-      const run = () => outsideUnjoined(() => scope.run(frame, async () => await hook(isCommitted && !isUndone())));
+      const run = () => outsideOwn(() => scope.run(frame, async () => await hook(isCommitted && !isUndone())));
       return adapter.guard?.suspend !== undefined && adapter.current?.() !== undefined ? adapter.guard.suspend(run) : run();
     };
     // In the caller's context, a library whose ambient transaction cannot be suspended would use the one that has ended.
@@ -114,22 +114,4 @@ export class DeferredEffects<Tx> {
     const inner = ownerAt(frame?.inner, !isIndependent);
     return () => inner?.isUndone === true || this.parts.savepoints.isRolledBack(frame);
   }
-}
-
-export type Hooks = Pick<DeferredEffects<unknown>, 'afterCommit' | 'afterCompletion'>;
-
-/** @returns undefined unless the calling code is in one of the application's `OwnTransactions` */
-export function hooksOfOwn<Tx>(owner: HookOwner<Tx>): Hooks | undefined {
-  const { guard } = owner.adapter;
-  const transaction = guard?.own?.current();
-  if (transaction === undefined) return undefined;
-  // A hook may send after a rollback, unlike other late work.
-  const frame = { ...owner.scope.getStore(), adoption: undefined };
-  const afterCompletion = (hook: EndHook) => {
-    const bound = bindToCaller((isCommitted: boolean) =>
-      guard?.suspend?.(async () => await owner.scope.run(frame, () => hook(isCommitted))),
-    );
-    return Promise.resolve(guard?.own?.onEnd(transaction, (isCommitted) => runEndHooks([bound], isCommitted, owner)));
-  };
-  return { afterCompletion, afterCommit: (work) => afterCompletion((isCommitted) => isCommitted && work()) };
 }

@@ -13,11 +13,17 @@ import { OutboxRows } from './outbox-rows.js';
 import { WITH_ROWS, RELAY_IDLE_SECONDS, type OutboxMessage, type WithRows } from '../../outbox/outbox-store.js';
 import { appendRows, sendWriter } from './outbox-writer.js';
 import type { BatchStore, RowsLease } from '../../outbox/relay-store.js';
+import type { Append } from '../../outbox/joined-sends.js';
+import { causeText } from '../../supervision/driver-errors.js';
+import type { OwnTransaction } from '../../unit-of-work/own-transaction.js';
 import type { SentTable } from './sent-table.js';
 import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
 
 /** A slow batch ends early, so that its results are stored before the database closes the silent connection. */
 const BATCH_MS = (RELAY_IDLE_SECONDS * 1000) / 4;
+
+/** After an error, PostgreSQL refuses every statement until the transaction or a savepoint is rolled back. Prisma has the code only in its message. */
+const isAborted = (error: unknown) => (Object(error) as { code?: unknown }).code === '25P02' || causeText(error).includes('25P02');
 
 /** The outbox on a DatabaseAdapter. Each batch of the relay is one transaction, which needs no session and so works with every ORM and pooler. */
 export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore {
@@ -27,6 +33,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   mayReorder = true;
   /** Whether messages have been committed since the last batch began. */
   private hasNewCommit = false;
+  private readonly followed = new WeakMap<OwnTransaction, { readonly query: Query; readonly steps: CommitSteps }>();
   private relayLevel: 'REPEATABLE READ' | undefined;
   private readonly reportEnd = (isCommitted: boolean) => {
     this.hasNewCommit ||= isCommitted;
@@ -55,12 +62,47 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     if (level === 'READ UNCOMMITTED') this.relayLevel = 'REPEATABLE READ';
   }
 
+  /** @throws InvalidInput */
+  assertStorable(message: OutboxMessage): void {
+    this.sql.assertStorable?.(message);
+  }
+
+  /** Returns the function that adds the sends of a transaction which the application has opened with its library alone. */
+  follow(own: OwnTransaction): Append {
+    const query = own.connection ?? this.runner.queryIn(own.client as Tx);
+    const steps: CommitSteps = new Map();
+    this.followed.set(own, { query, steps });
+    own.beforeCommit = async () => {
+      // Hooks must not take the COMMIT of an aborted transaction for a success, and the library does not show its result.
+      if (own.hasHooks && own.connection === undefined && this.runner.owner.adapter.dialect === 'postgres') await query('SELECT 1');
+      for (const step of steps.values()) await step.run(query);
+    };
+    const write: Append = async (messages, turn) => {
+      for (const message of messages) this.assertStorable(message);
+      const rows = messages.map((message) => ({ ...message, turn }));
+      try {
+        if (own.state.isOpen) await appendRows(this.sql, query, rows, () => Promise.resolve(this.mayReorder ? steps : undefined));
+      } catch (error) {
+        // The rollback that has begun or must follow withdraws the message anyway, and its own error says more.
+        if (!own.state.hasFailed && !isAborted(error)) throw error;
+      }
+      if (!own.hasKnownEnd) this.onAppend?.();
+    };
+    // `pg` warns about a connection on which several statements wait.
+    let last: Promise<unknown> = Promise.resolve();
+    return (...call) => {
+      const written = last.then(() => write(...call));
+      last = written.catch(() => undefined);
+      return written;
+    };
+  }
+
   /** @param turn is given for a send that joins the current transaction */
   async append(transaction: Tx, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
     const own = this.runner.managedBy(transaction);
     const [managed, query] = own === undefined ? [this.runner.managed, this.runner.queryIn(transaction)] : [own, own.query];
     const rows = turn === undefined ? messages : messages.map((message) => ({ ...message, turn }));
-    for (const message of messages) this.sql.assertStorable?.(message);
+    for (const message of messages) this.assertStorable(message);
     const isPostponed = managed !== undefined && (await this.postpone(managed, rows, turn === undefined ? query : undefined));
     if (!isPostponed) await appendRows(this.sql, query, rows, () => this.commitStepsOf(transaction, query));
     if (managed === undefined || turn === undefined) this.onAppend?.();
@@ -125,14 +167,21 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   private async commitStepsOf(transaction: Tx, query: Query): Promise<CommitSteps | undefined> {
     if (!this.mayReorder) return undefined;
     const { runner } = this;
+    const { current: own } = runner.watch;
+    const sends = own && this.followed.get(own);
+    // The transaction's earlier sends move to the end of the table, so this message has to move with them.
+    if (sends?.steps.has(this.sql) === true && (await this.shareConnection(query, sends.query))) return sends.steps;
     // Inside a `@Transactional()` method, `runner.current` is the object of the inner transaction.
     const current = runner.managedBy(transaction) === undefined ? runner.current : transaction;
     const steps = current === undefined ? undefined : runner.commitSteps(current);
     if (current === undefined || steps === undefined) return watchCommit(transaction);
     if (current === transaction) return steps;
     // A nested or joined transaction is another object on the same connection, and its COMMIT is not the real one.
-    const idOf = async (on: Query) => rowsOf<{ id: string }>(await on(runner.dialect.connectionId))[0]?.id;
-    const [own, currents] = [await idOf(query), await idOf(runner.queryIn(current)).catch(() => undefined)];
-    return own === currents ? steps : watchCommit(transaction);
+    return (await this.shareConnection(query, runner.queryIn(current))) ? steps : watchCommit(transaction);
+  }
+
+  private async shareConnection(query: Query, other: Query): Promise<boolean> {
+    const idOf = async (on: Query) => rowsOf<{ id: string }>(await on(this.runner.dialect.connectionId))[0]?.id;
+    return (await idOf(query)) === (await idOf(other).catch(() => undefined));
   }
 }

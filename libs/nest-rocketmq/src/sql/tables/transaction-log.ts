@@ -1,6 +1,8 @@
 import type { TransactionState } from 'rocketmq-core/client';
 import { TransactionFailedError } from '../../common/errors.js';
 import { causeText, isInnoDbDeadlock } from '../../supervision/driver-errors.js';
+import { markIdOf, MARKS, type TopicMarks } from '../../outbox/ordered-topics.js';
+import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
 import type { Query } from '../base/database-adapter.js';
 import type { Claim, LogSql } from '../base/dialect.js';
 import { sqlAt, type TablePlace } from './table-location.js';
@@ -14,7 +16,7 @@ const RECENT_ROWS = 10_000;
  * Decides transactional messages by one row each. The local transaction inserts it as `commit` before its work, and a check inserts it as `rollback`.
  * The primary key makes the second insert wait for the first, so the two always agree.
  */
-export class TransactionLog<Tx> extends Table<Tx, LogSql> implements DecisionLog {
+export class TransactionLog<Tx> extends Table<Tx, LogSql> implements DecisionLog, TopicMarks {
   constructor(
     runner: TransactionRunner<Tx>,
     table: string | TablePlace,
@@ -27,9 +29,7 @@ export class TransactionLog<Tx> extends Table<Tx, LogSql> implements DecisionLog
   }
 
   get isInTransaction(): boolean {
-    const { current, adoption, owner } = this.runner;
-    // Beside one of the application's `OwnTransactions`, a transactional send opens its own.
-    return current !== undefined && (current !== owner.adapter.guard?.own?.current() || adoption?.isExplicit === true);
+    return this.runner.current !== undefined;
   }
 
   /** Runs the local transaction. Never rejects. */
@@ -74,6 +74,15 @@ export class TransactionLog<Tx> extends Table<Tx, LogSql> implements DecisionLog
   /** The topics of the latest transactions, whose brokers may have checks for a process that has sent nothing yet. */
   recentTopics(): Promise<string[]> {
     return this.runner.maintain((query) => this.sql.recentTopics(query, RECENT_ROWS));
+  }
+
+  markedTopics(): Promise<string[]> {
+    return this.runner.maintain((query) => this.sql.markedTopics(query), UPKEEP_TIMEOUT_MS);
+  }
+
+  mark(topic: string): Promise<unknown> {
+    const row = { id: markIdOf(topic), topic, state: 'rollback' as const, ttlMs: MARKS.ttlMs };
+    return this.runner.maintain((query) => this.sql.decide(query, row), UPKEEP_TIMEOUT_MS);
   }
 
   private decide({ id, topic }: Logged, ageMs: number): Promise<TransactionState> {

@@ -267,11 +267,13 @@ export function typeOrmDetails(world: World, rival: () => Library): void {
       expect([runners[0]?.isReleased, await written()]).toEqual([true, []]);
     });
 
-    it('warns when the outbox gets the ordinary manager outside a transaction of the module', async () => {
+    it("refuses the ordinary manager for the outbox in the application's own transaction, and warns without a transaction", async () => {
       const { database, outbox, warnings } = await start();
-      await database.transaction(() => outbox.add(source().manager, world.topic, 1));
+      const add = () => outbox.add(source().manager, world.topic, 1);
+      await database.transaction(add);
+      await expect(source().transaction(add)).rejects.toThrow('Pass the transaction object');
       expect(warnings).toEqual([]);
-      await source().transaction(() => outbox.add(source().manager, world.topic, 2));
+      await source().transaction(() => database.outside(add));
       expect(warnings).toEqual([expect.stringContaining('passed a non-transactional database client to outbox.add')]);
     });
 

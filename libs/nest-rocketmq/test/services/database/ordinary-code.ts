@@ -22,7 +22,7 @@ export interface OrdinaryCode<Tx = unknown> {
   readonly transactions: readonly Begin[];
   /** Whether a transaction or savepoint is begun by hand, so that no callback shows which code runs in it. */
   readonly isByHand?: (begin: Begin | undefined) => boolean;
-  /** Whether the adapter cannot see such a transaction, so that a send in it causes no warning. The manual lists these. */
+  /** Whether the adapter cannot see such a transaction, so that a send in it leaves at once. The manual lists these. */
   readonly isByHandUnseen?: boolean;
   /** Runs the work in a transaction with the level SERIALIZABLE. */
   readonly serializable: Begin;

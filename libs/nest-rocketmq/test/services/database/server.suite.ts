@@ -1,6 +1,7 @@
 import { eventually } from 'rocketmq-core/internal/testing';
 import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
-import { DatabaseUnavailableError, StoreConfigurationError, type DatabaseDialect } from '../../../src/index.js';
+import { RocketMQDatabaseModule, DatabaseUnavailableError, StoreConfigurationError, type DatabaseDialect } from '../../../src/index.js';
+import { orderedSends } from '../../backend/ordered-sends.suite.js';
 import { rowsOf } from '../../../src/sql/base/database-adapter.js';
 import { causeText, isOutage } from '../../../src/supervision/driver-errors.js';
 import { abortedCalls } from './aborts.suite.js';
@@ -139,6 +140,11 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
     const world = new World(dialect, () => driver(dialect, server.url));
     for (const races of [checkRaces, keyRaces, relayRaces, sharedOutbox]) races(world);
     auditLoad(world);
+    orderedSends(world, {
+      module: (relay) => RocketMQDatabaseModule.forRoot({ adapter: world.library.adapter, relay }),
+      deleteMarks: () => world.execute('DELETE FROM rocketmq_transactions'),
+      whileDown: (work) => server.restart(work),
+    });
     const runsOn = (inCi: typeof dialect) => isLong || dialect === inCi;
     if (runsOn('postgres')) outboxLimits(world);
     if (runsOn('postgres')) batchLimit(world);

@@ -1,7 +1,7 @@
 import type { ClientSession } from 'mongodb';
 import mongoose, { type Connection } from 'mongoose';
 import { mongodbAdapter, mongooseAdapter } from '../../../src/index.js';
-import { unjoinedSends, type OwnTransaction } from '../../backend/unjoined-sends.suite.js';
+import { ownTransactions, type OwnTransaction } from '../../backend/own-transactions.suite.js';
 import { instrumented } from '../../instrumented.js';
 import { signal } from '../../listening.js';
 import type { MongoWorld } from './mongo-world.js';
@@ -35,7 +35,7 @@ export function ownSessions(world: MongoWorld): void {
   });
   afterAll(() => connection.close());
 
-  unjoinedSends(async () => {
+  ownTransactions(async () => {
     const service = await world.start({ adapter: mongooseAdapter(connection) });
     const ways: OwnTransaction[] = [
       { isManual: false, begin: (work) => connection.transaction(work) },
@@ -45,7 +45,7 @@ export function ownSessions(world: MongoWorld): void {
     return { ...service, ways, published: () => world.published() };
   });
 
-  it('logs no warning after the callback of withTransaction has ended its transaction', async () => {
+  it('lets a send leave after the callback of withTransaction has ended its transaction', async () => {
     const { template, warnings } = await world.start();
     for (const end of ['commitTransaction', 'abortTransaction'] as const)
       await world.client.withSession((session) =>
@@ -58,7 +58,7 @@ export function ownSessions(world: MongoWorld): void {
     expect([await world.published(), warnings]).toEqual([[1, 1], []]);
   });
 
-  it('logs no warning for a send that starts beside a transaction on a session that its caller holds', async () => {
+  it('does not withdraw a send that starts beside a transaction on a session that its caller holds', async () => {
     const { template, warnings } = await world.start();
     const [used, sent] = [signal(), signal()];
     const save = async (session: ClientSession) => {
@@ -66,11 +66,29 @@ export function ownSessions(world: MongoWorld): void {
       for (const n of [1, 2]) await world.client.db().collection('orders').findOne({ n }, { session });
       used.fire();
       await sent.fired;
-      await session.commitTransaction();
+      await session.abortTransaction();
     };
     const send = () => template.send(world.topic, 1);
     await world.client.withSession((session) => Promise.all([save(session), send(), used.fired.then(send).then(() => sent.fire())]));
     expect([await world.published(), warnings]).toEqual([[1, 1], []]);
+  });
+
+  it('sends once, and runs the hooks of each attempt, when withTransaction repeats its callback or its commit', async () => {
+    const { database, template, warnings } = await world.start({ relay: { pollIntervalMs: 86_400_000 } });
+    const ends: boolean[] = [];
+    const work = async () => {
+      await template.send(world.topic, 1);
+      await database.afterCompletion((isCommitted) => ends.push(isCommitted));
+    };
+    const failures = [
+      { failCommands: ['insert'], errorCode: 112, errorLabels: ['TransientTransactionError'] },
+      { failCommands: ['commitTransaction'], errorCode: 64, errorLabels: ['UnknownTransactionCommitResult'] },
+    ];
+    for (const failure of failures) {
+      await world.failCommands({ times: 1 }, failure);
+      await world.client.withSession((session) => session.withTransaction(work));
+    }
+    expect([await world.published(), ends, warnings]).toEqual([[1, 1], [false, true, true], []]);
   });
 
   it('sends through outbox.add only after the commit of the session, and logs no warning', async () => {

@@ -1,5 +1,7 @@
 import mongoose from 'mongoose';
+import { mongodbAdapter, RocketMQDatabaseModule } from '../../../src/index.js';
 import { backendContract } from '../../backend/backend.suite.js';
+import { orderedSends } from '../../backend/ordered-sends.suite.js';
 import { clientOptions } from './client-options.suite.js';
 import { MongoWorld } from './mongo-world.js';
 import { mongooseCode } from './mongoose.suite.js';
@@ -16,4 +18,9 @@ describe('the MongoDB backend', () => {
   describe('with messages in its outbox', () => mongoOutbox(world));
   describe('with sessions of the application', () => ownSessions(world));
   describe('with options on its client', () => clientOptions(world));
+  orderedSends(world, {
+    module: (relay) => RocketMQDatabaseModule.forRoot({ adapter: mongodbAdapter(world.client), createTables: true, relay }),
+    deleteMarks: () => world.db.collection('rocketmq_transactions').deleteMany({}),
+    whileDown: (work) => world.server.restart(work),
+  });
 });

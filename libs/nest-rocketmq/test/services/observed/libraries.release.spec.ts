@@ -147,7 +147,7 @@ describe.each<[string, () => Promise<Database>, Row[]]>([
   });
   afterAll(() => database.stop());
 
-  it.each(rows)('charges each committed order once and warns about an unjoined send, with %s from %s', async (library, tool) => {
+  it.each(rows)('charges each committed order once and withdraws the sends of a rollback, with %s from %s', async (library, tool) => {
     const testing = await RocketMQTesting.start();
     ends.push(() => testing.stop());
     const { post, reports, warnings } = await startShop([library, tool], {
@@ -168,13 +168,9 @@ describe.each<[string, () => Promise<Database>, Row[]]>([
 
     // With useCLS, the orders above were already placed in the library's own transactions.
     if (library !== 'sequelizeCls') {
-      await post('unjoined', { id: 'unjoined' });
-      await eventually(
-        'the warning',
-        () => Promise.resolve(warnings.join()),
-        (text) => text.includes('does not join'),
-        { timeoutMs: 60_000 },
-      );
+      for (const id of ['rolled back', 'own']) await post('own', { id });
+      await eventually(async () => (await database.written()).includes('charge own'));
+      expect(await database.written()).not.toContain('charge rolled back');
     }
     // These spans show that Observe has wrapped both the providers and the driver.
     await eventually(() => ['Orders', driverName].every((name) => reports.join().includes(`"${name}"`)));

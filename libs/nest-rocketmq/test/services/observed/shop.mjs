@@ -58,12 +58,13 @@ class OrdersController {
     await this.orders.place(id);
   }
 
-  async sendUnjoined({ id }) {
+  async placeInOwn({ id }) {
     const { client, template } = this.orders;
     await client.transaction(async (tx) => {
       // Only a statement shows which code belongs to a transaction that was begun by hand.
       if (library.beginsByHand) await client.insert(id, tx);
       await template.send('orders', id);
+      if (id === 'rolled back') throw new ConflictException();
     });
   }
 
@@ -85,10 +86,10 @@ function decorate(type, ofClass, tokens, methods) {
 
 const listener = RocketMQListener({ topic: 'orders', group: 'billing', retry: { backoff: [1000] } });
 decorate(Orders, Injectable(), [RocketMQDatabase, RocketMQTemplate, ...library.tokens], { bill: [Idempotent(), listener] });
-for (const method of ['place', 'sendUnjoined', 'duplicate']) Body()(OrdersController.prototype, method, 0);
+for (const method of ['place', 'placeInOwn', 'duplicate']) Body()(OrdersController.prototype, method, 0);
 decorate(OrdersController, Controller(), [Orders], {
   place: [Post('orders')],
-  sendUnjoined: [Post('unjoined')],
+  placeInOwn: [Post('own')],
   duplicate: [Post('duplicates')],
 });
 

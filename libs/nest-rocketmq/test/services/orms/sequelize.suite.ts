@@ -151,23 +151,38 @@ export function sequelizeDetails(world: World, url: () => string): void {
     expect([await world.published(), service.warnings]).toEqual([[2], []]);
   });
 
-  it('runs work that cannot join a transaction of useCLS on its own', async () => {
+  it('refuses work that cannot join a transaction of useCLS, unless it is in database.outside', async () => {
     const { database, template, warnings } = await world.start({ rocketmq: { producer: { group: world.topic } } });
     const write = (id: string) => (transaction: unknown) => writes().create({ id }, { transaction });
-    const transactional = () => database.sendInTransaction({ destination: world.topic, payload: 'half' }, write('half'));
     const options = { selector: <Queue>(queues: readonly Queue[]) => queues[0] as Queue };
-    const request = async () => {
-      await transactional();
-      await template.send(world.topic, 'one', options);
-      await template.sendBatch(world.topic, ['batch'], options);
-      await database.transaction(write('strict'), { isolationLevel: 'SERIALIZABLE' });
-      await expect(database.transaction(transactional)).rejects.toThrow('cannot join');
-      throw refusal;
-    };
-    expect(await withCls(request)).toBe(refusal);
+    const calls: (() => Promise<unknown>)[] = [
+      () => database.sendInTransaction({ destination: world.topic, payload: 'half' }, write('half')),
+      () => template.send(world.topic, 'one', options),
+      () => template.sendBatch(world.topic, ['batch'], options),
+      () => database.transaction(write('strict'), { isolationLevel: 'SERIALIZABLE' }),
+    ];
+    for (const call of calls) expect(String(await withCls(call))).toMatch(/cannot join|pass isolationLevel/);
+    expect([await world.count('writes'), await world.published()]).toEqual([0, []]);
+    for (const call of calls) expect(await withCls(() => database.outside(call).then(() => Promise.reject(refusal)))).toBe(refusal);
     await eventually(async () => (await world.published()).length >= 3);
-    expect([await world.count('writes'), (await world.published<string>()).sort()]).toEqual([2, ['batch', 'half', 'one']]);
-    expect(warnings.filter((text) => /cannot join its|commits on its own/.test(text))).toHaveLength(2);
+    expect([await world.count('writes'), (await world.published<string>()).sort(), warnings]).toEqual([2, ['batch', 'half', 'one'], []]);
+  });
+
+  it('lets a send in the hook of a model follow the transaction that findOrCreate opens, or an unmanaged one', async () => {
+    const service = await world.start();
+    const afterCreate = async ({ id }: { id: string }) => {
+      await service.template.send(world.topic, id);
+      if (id === 'refused') throw refusal;
+    };
+    const columns = { id: { type: 'varchar(100)', primaryKey: true } };
+    const model = client().define('hooked', columns, { tableName: 'writes', timestamps: false, hooks: { afterCreate } });
+    await model.findOrCreate({ where: { id: 'kept' } });
+    const transaction = await client().transaction();
+    await model.create({ id: 'undone' }, { transaction });
+    await expect(model.findOrCreate({ where: { id: 'refused' }, transaction })).rejects.toBe(refusal);
+    await transaction.rollback();
+    await service.outboxSent();
+    expect([await world.count('writes'), await world.published()]).toEqual([1, ['kept']]);
   });
 
   it.each([
@@ -225,8 +240,8 @@ export function sequelizeDetails(world: World, url: () => string): void {
       expect(await placeOrder(false)).toEqual(rolledBack);
     });
 
-    it('lets code that catches the error commit, unless the database has aborted the transaction', async () => {
-      expect(await placeOrder(true)).toEqual(world.dialect === 'mysql' ? [1, 'committed'] : rolledBack);
+    it('rolls back if the application catches the error', async () => {
+      expect(await placeOrder(true)).toEqual(rolledBack);
     });
   });
 

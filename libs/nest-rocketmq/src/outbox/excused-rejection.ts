@@ -1,1 +1,0 @@
-export { withExcusedRejection } from '../common/excused-rejection.js';

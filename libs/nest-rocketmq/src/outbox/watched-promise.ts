@@ -1,1 +1,0 @@
-export { WatchedPromise } from '../common/watched-promise.js';

@@ -1,0 +1,153 @@
+import { TransactionEndedError } from '../common/errors.js';
+import type { FollowedTransaction, SendScope } from '../connection/send-scope.js';
+import { runEndHooks, type EndHook, type HookParts } from './end-hooks.js';
+import { TransactionState, type Phase } from './transaction-state.js';
+import type { OpenTransaction } from './unit-of-work.js';
+
+/** A module that lets its sends and hooks follow the application's transactions. */
+export interface Follower {
+  readonly hookParts: HookParts;
+  /** Whether a transaction that opens now is one of the module's own, or lies inside one. */
+  isManaged(): boolean;
+  /** Is called once for each transaction that has a send or a hook. */
+  follow(transaction: OwnTransaction): SendScope;
+}
+
+/** Sends a statement on the connection of a transaction, ahead of those that wait for its sends. */
+export interface OwnConnection {
+  (text: string, values?: unknown[]): Promise<unknown>;
+  readonly resets: Set<string>;
+}
+
+/**
+ * A transaction that the application has opened with its library alone. Its sends write their rows into that very transaction, so the database
+ * decides what a rollback undoes. Its hooks wait here, and so this class follows its savepoints.
+ */
+export class OwnTransaction implements OpenTransaction, FollowedTransaction {
+  readonly state = new TransactionState();
+  /** The library's transaction object. */
+  client: unknown;
+  /** Set if the statements of the transaction are watched. Whoever has set it calls `commit` and `end`. */
+  connection: OwnConnection | undefined;
+  /** False for a transaction that only reads, or whose code can no longer be recognized. Its earlier sends and hooks still follow it. */
+  isFollowed = true;
+  /** False if the transaction outlasts the code that is watched. */
+  hasKnownEnd = true;
+  beforeCommit: (() => Promise<unknown>) | undefined;
+  onCommitted: (() => void) | undefined;
+  /** Resolves when the hooks have run. */
+  hooksDone: Promise<void> | undefined;
+  private scope: SendScope | undefined;
+  private readonly hooks: { readonly run: EndHook; isUndone: boolean }[] = [];
+  /** Each with the number of hooks that precede it. */
+  private readonly savepoints: { readonly name: string; readonly hooks: number }[] = [];
+  private readonly waiters: (() => void)[] = [];
+  private settling: Promise<void> | undefined;
+
+  constructor(readonly follower: Follower) {}
+
+  get status(): Phase {
+    return this.state.phase;
+  }
+
+  /** Until then, the library's statements pass unchanged. */
+  get isUsed(): boolean {
+    return this.scope !== undefined;
+  }
+
+  get hasHooks(): boolean {
+    return this.hooks.length > 0;
+  }
+
+  sends(): SendScope {
+    return (this.scope ??= this.follower.follow(this));
+  }
+
+  route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>> {
+    if (this.status !== 'committing') return this.status === 'committed' ? alone() : joined();
+    return new Promise<void>((resolve) => this.waiters.push(resolve)).then(() => this.route(joined, alone)) as Promise<Awaited<T>>;
+  }
+
+  keepOpen<T>(write: Promise<T>): Promise<T> {
+    return this.state.keepOpen(write);
+  }
+
+  assertOpen(): void {
+    this.state.assertOpen();
+  }
+
+  fail(cause: unknown): void {
+    this.state.fail(cause);
+  }
+
+  async addHook(run: EndHook): Promise<void> {
+    this.sends();
+    if (this.state.isClosed) await runEndHooks([run], this.status === 'committed', this.follower.hookParts);
+    else this.hooks.push({ run, isUndone: false });
+  }
+
+  /** A send that nobody awaits belongs to the savepoint in which it was called. @returns undefined if no send is running */
+  sendsWritten(): Promise<void> | undefined {
+    const wait = async () => {
+      while (this.state.isHeld) await this.state.changed();
+      this.settling = undefined;
+    };
+    return this.state.isHeld ? (this.settling ??= wait()) : undefined;
+  }
+
+  /** A name may be used again, and then refers to the latest savepoint. */
+  noteSavepoint(kind: 'savepoint' | 'release' | 'rollback to', name: string): void {
+    const { savepoints, hooks } = this;
+    if (kind === 'savepoint') return void savepoints.push({ name, hooks: hooks.length });
+    const at = savepoints.findLastIndex((one) => one.name === name);
+    if (at === -1) return;
+    if (kind === 'rollback to') for (const hook of hooks.slice(savepoints[at]?.hooks)) hook.isUndone = true;
+    savepoints.length = kind === 'release' ? at : at + 1;
+  }
+
+  /** Waits for the sends that the application has not awaited. @throws TransactionEndedError if the writes must not commit */
+  async endWork(): Promise<void> {
+    this.state.hasReturned = true;
+    await this.sendsWritten();
+    if (!this.state.isClosed) this.assertOpen();
+  }
+
+  /** Runs directly before the library commits. If it rejects, the transaction has to be rolled back. */
+  async commit(): Promise<void> {
+    await this.endWork();
+    this.state.beginCommit();
+    await this.state.orFail(Promise.resolve(this.beforeCommit?.()));
+  }
+
+  /**
+   * Runs a call of the application or its library that ends the transaction.
+   * @param rollBack is called instead if the transaction must not commit
+   */
+  async runEnd<T>(isCommit: boolean, end: () => Promise<T>, rollBack?: () => Promise<unknown>): Promise<T> {
+    try {
+      // Code that does not await the rollback may send a report of its failure at once.
+      this.isFollowed &&= isCommit;
+      if (!isCommit) this.state.fail(new Error('its code has asked for that'), false);
+      else await this.commit().catch((error: Error) => Promise.allSettled([rollBack?.()]).then(() => Promise.reject(error)));
+      const result = await end();
+      // PostgreSQL answers the COMMIT of an aborted transaction with ROLLBACK, and without an error.
+      this.end((Object(result) as { command?: unknown }).command !== 'ROLLBACK');
+      return result;
+    } finally {
+      this.end(false);
+    }
+  }
+
+  /** Only the first call counts. */
+  end(isCommitted: boolean): void {
+    const { state, hooks } = this;
+    if (state.isClosed) return;
+    state.isClosed = true;
+    if (isCommitted && !state.hasFailed) state.phase = 'committed';
+    else if (!state.hasFailed) state.fail(new TransactionEndedError('the database library has ended it'), false);
+    if (!state.hasFailed) this.onCommitted?.();
+    for (const wake of this.waiters.splice(0)) wake();
+    const due = hooks.map(({ run, isUndone }): EndHook => (isUndone ? () => run(false) : run));
+    if (due.length > 0) this.hooksDone = runEndHooks(due, !state.hasFailed, this.follower.hookParts);
+  }
+}
