@@ -33,6 +33,8 @@ export class OwnTransaction implements OpenTransaction, FollowedTransaction {
   isFollowed = true;
   /** False if the transaction outlasts the code that is watched. */
   hasKnownEnd = true;
+  /** The error with which MySQL has rolled the transaction back. The application may have caught it. */
+  conflict: Error | undefined;
   beforeCommit: (() => Promise<unknown>) | undefined;
   onCommitted: (() => void) | undefined;
   /** Resolves when the hooks have run. */
@@ -109,6 +111,7 @@ export class OwnTransaction implements OpenTransaction, FollowedTransaction {
   async endWork(): Promise<void> {
     this.state.hasReturned = true;
     await this.sendsWritten();
+    if (this.conflict !== undefined) this.fail(this.conflict);
     if (!this.state.isClosed) this.assertOpen();
   }
 
@@ -127,7 +130,7 @@ export class OwnTransaction implements OpenTransaction, FollowedTransaction {
     try {
       // Code that does not await the rollback may send a report of its failure at once.
       this.isFollowed &&= isCommit;
-      if (!isCommit) this.state.fail(new Error('its code has asked for that'), false);
+      if (!isCommit) this.state.fail(this.conflict ?? new Error('its code has asked for that'), false);
       else await this.commit().catch((error: Error) => Promise.allSettled([rollBack?.()]).then(() => Promise.reject(error)));
       const result = await end();
       // PostgreSQL answers the COMMIT of an aborted transaction with ROLLBACK, and without an error.
@@ -144,7 +147,7 @@ export class OwnTransaction implements OpenTransaction, FollowedTransaction {
     if (state.isClosed) return;
     state.isClosed = true;
     if (isCommitted && !state.hasFailed) state.phase = 'committed';
-    else if (!state.hasFailed) state.fail(new TransactionEndedError('the database library has ended it'), false);
+    else if (!state.hasFailed) state.fail(this.conflict ?? new TransactionEndedError('the database library has ended it'), false);
     if (!state.hasFailed) this.onCommitted?.();
     for (const wake of this.waiters.splice(0)) wake();
     const due = hooks.map(({ run, isUndone }): EndHook => (isUndone ? () => run(false) : run));

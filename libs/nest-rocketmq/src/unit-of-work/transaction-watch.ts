@@ -162,11 +162,9 @@ export class TransactionWatch {
       if (isReadOnly === true) own.isFollowed = false;
       onBegun?.(own);
       const open = this.scopeOf(own, () => isCurrent?.(...args) !== false);
-      const scope: Scope = {
-        watch: this,
-        find: () => (abandoned.has(own) ? own : open.find()),
-        isOver: () => open.isOver() && !abandoned.has(own),
-      };
+      // After a deadlock, Sequelize rolls back without being asked.
+      const isLost = () => abandoned.has(own) || own.conflict !== undefined;
+      const scope: Scope = { watch: this, find: () => (isLost() ? own : open.find()), isOver: () => open.isOver() && !isLost() };
       try {
         // Prisma and drizzle start a query only when it is awaited.
         const result = await outsideOwn(() => inSendScope(scope, async () => await work(...args)));

@@ -9,6 +9,7 @@ import { ANY_TABLE } from '../base/statement-classifier.js';
 import { hasMethods, override, withPlaceholders } from './pools.js';
 import { prismaPool } from './prisma-pool.js';
 import { engineSavepoints, runNested, type Engine } from './prisma-savepoint.js';
+import { DeadlockWatch } from './deadlock-watch.js';
 import { runStatement } from './statement-watch.js';
 import { isolationLevelIn, type IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
@@ -105,10 +106,23 @@ function writesRelation(root: Client, { model = '', args }: Request): boolean {
   return root._runtimeDataModel.models[model]?.fields.some(({ name, kind }) => kind === 'object' && isWritten(name)) === true;
 }
 
-/** Runs a raw statement in a transaction that the application has opened. */
-type RunRaw = (handle: Handle, text: string, send: () => Promise<unknown>) => Promise<unknown>;
+/** Runs a request in a transaction that the application has opened. */
+type RunOwn = (handle: Handle, request: Request, send: () => Promise<unknown>) => Promise<unknown>;
 
-function interceptRequests(root: Client, open: OpenTransactions, find: FindTransaction, runRaw: RunRaw): void {
+function ownRequests(root: Client, dialect: DatabaseDialect, watch: TransactionWatch): RunOwn {
+  const deadlocks = new WeakMap<object, DeadlockWatch>();
+  return async ({ id }, request, send) => {
+    const own = watch.current;
+    // The calling code may also hold the client of another transaction.
+    if (own === undefined || !hasMethods(own.client, '_createPrismaPromise') || (await handleOf(own.client as Client))?.id !== id)
+      return send();
+    if (dialect === 'mysql' && !deadlocks.has(own)) deadlocks.set(own, new DeadlockWatch(own));
+    const watched = () => deadlocks.get(own)?.run(send) ?? send();
+    return runStatement(own, dialect, request.action.endsWith('Raw') ? statementOf(root, request)[0] : '', watched);
+  };
+}
+
+function interceptRequests(root: Client, open: OpenTransactions, find: FindTransaction, runOwn: RunOwn): void {
   const execute = root._executeRequest;
   override(root, '_executeRequest', async function (request) {
     const { transaction: given, action } = request;
@@ -123,8 +137,8 @@ function interceptRequests(root: Client, open: OpenTransactions, find: FindTrans
     if (own !== undefined) return run({ participant: own.root, ...(given as Handle), kind: 'itx' });
     const isOrdinary = given === undefined || hasOutlived(given);
     const alone = () => execute.call(this, isOrdinary ? { ...request, transaction: undefined } : request);
-    if (!isOrdinary && action.endsWith('Raw')) return runRaw(given, statementOf(root, request)[0], alone);
-    const transaction = isOrdinary ? find() : undefined;
+    if (!isOrdinary) return runOwn(given, request, alone);
+    const transaction = find();
     if (transaction === undefined) return alone();
     const joined = () => {
       // Prisma splits a large `createMany` into several statements.
@@ -219,13 +233,7 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
   const intercept = (find: FindTransaction, watch: TransactionWatch) => {
     const open: OpenTransactions = new Map();
     Reflect.defineProperty(root, OPEN, { value: open, configurable: true });
-    interceptRequests(root, open, find, async ({ id }, text, send) => {
-      const own = watch.current;
-      // The calling code may also hold the client of another transaction.
-      const isOwn =
-        own !== undefined && hasMethods(own.client, '_createPrismaPromise') && (await handleOf(own.client as Client))?.id === id;
-      return runStatement(isOwn ? own : undefined, dialect, text, send);
-    });
+    interceptRequests(root, open, find, ownRequests(root, dialect, watch));
     interceptTransactions(root, open, find, watch);
     interceptBatches(root, find);
   };

@@ -4,12 +4,26 @@ import type { OwnConnection, OwnTransaction } from '../../unit-of-work/own-trans
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { DatabaseDialect } from '../base/database-adapter.js';
 import { savepointOf, startOf, statementsOf, type Statement, type StatementKind } from '../base/statement-classifier.js';
-import { called, hasMethods, ignore, isEmitter, later, override, pendingCommand, textOf, type Callback, type Methods } from './pools.js';
+import { DeadlockWatch } from './deadlock-watch.js';
+import {
+  called,
+  hasMethods,
+  ignore,
+  isEmitter,
+  later,
+  overlay,
+  override,
+  pendingCommand,
+  textOf,
+  wrapMethod,
+  type Callback,
+  type Methods,
+} from './pools.js';
 import { overrideShared } from './shared-methods.js';
 
 const WATCHED = Symbol.for('nest-rocketmq.statement-watch');
 /** Spares almost all other statements the classifier. */
-const CONTROL = /^(BEGIN|START|COMMIT|END|ROLLBACK|ABORT|SAVEPOINT|RELEASE|SET|PREPARE|ALTER|CREATE|DROP|RENAME|TRUNCATE|LOCK)\b/i;
+const CONTROL = /^(?!SELECT|INSERT|UPDATE|DELETE|WITH)|;\s*(COMMIT|ROLLBACK|SAVEPOINT|RELEASE)\b/i;
 /** A second BEGIN commits in MySQL, and has no effect in PostgreSQL. */
 const ENDS: Readonly<Record<DatabaseDialect, readonly StatementKind[]>> = {
   postgres: ['commit', 'rollback', 'script'],
@@ -21,7 +35,23 @@ type Send = (args: readonly unknown[]) => unknown;
 const isReadOnly = ({ head }: Statement) =>
   /^(BEGIN|START|SET)\b.*(\bREAD\s+ONLY|\b((DEFAULT_)?TRANSACTION|TX)_READ_ONLY\s*(=|TO)\s*'?(ON|TRUE|1))\b/s.test(head);
 
-const controlIn = (dialect: DatabaseDialect, text: string) => (CONTROL.test(text.slice(startOf(text))) ? statementsOf(dialect, text) : []);
+/** How long a connection stays read-only. */
+type ReadOnlyFor = 'transaction' | 'session' | undefined;
+
+function readOnlyAfter(dialect: DatabaseDialect, before: ReadOnlyFor, statement: Statement): ReadOnlyFor {
+  const { kind, head } = statement;
+  if (!isReadOnly(statement)) return before === 'transaction' && (kind === 'commit' || kind === 'rollback') ? undefined : before;
+  // In MySQL, LOCAL is another word for SESSION.
+  const isLocal = /^(BEGIN|START|SET\s+TRANSACTION)\b/.test(head) || (dialect === 'postgres' && /^SET\s+LOCAL\b/.test(head));
+  return isLocal ? (before ?? 'transaction') : 'session';
+}
+
+function controlIn(dialect: DatabaseDialect, text: string): Statement[] {
+  if (!CONTROL.test(text.slice(startOf(text)))) return [];
+  // In MySQL and in the body of a function, END closes a block instead of the transaction.
+  const hasBlocks = dialect === 'mysql' || /\bBEGIN\s+ATOMIC\b/i.test(text);
+  return statementsOf(dialect, text).filter(({ head }) => !hasBlocks || !/^END\b/.test(head));
+}
 
 /** @returns whether one of the statements concerns a savepoint */
 function noteSavepoints(own: OwnTransaction, statements: readonly Statement[]): boolean {
@@ -52,6 +82,25 @@ export async function runStatement<T>(
   return send();
 }
 
+/** Every library gives `mysql2` a callback, unless it streams the rows. */
+const reportingTo =
+  (deadlocks: DeadlockWatch | undefined, send: Send): Send =>
+  (args) => {
+    const callback = args.at(-1);
+    if (deadlocks === undefined || typeof callback !== 'function') return send(args);
+    const end = deadlocks.begin();
+    function done(this: unknown, ...results: unknown[]): unknown {
+      end(results[0]);
+      return Reflect.apply(callback as Callback, this, results);
+    }
+    try {
+      return send(args.with(-1, done));
+    } catch (error) {
+      end();
+      throw error;
+    }
+  };
+
 /** Follows the application's transactions on one connection. */
 class Lease {
   private readonly dialect: DatabaseDialect;
@@ -59,7 +108,8 @@ class Lease {
   /** Set if the application has begun the transaction by hand. */
   private use: (() => void) | undefined;
   /** A statement may also set the access mode of the next transaction, or of the whole session. */
-  private mayBeReadOnly = false;
+  private readOnlyFor: ReadOnlyFor;
+  private deadlocks: DeadlockWatch | undefined;
   /** While a statement waits for sends, all later ones wait behind it, because code that does not await its calls relies on their order. */
   private queue: Promise<unknown> | undefined;
 
@@ -73,8 +123,9 @@ class Lease {
     this.dialect = hasMethods(connection, 'beginTransaction') ? 'mysql' : 'postgres';
   }
 
-  run(args: readonly unknown[], send: Send): unknown {
-    const { own, watch, dialect } = this;
+  run(args: readonly unknown[], driven: Send): unknown {
+    const { own, watch, dialect, deadlocks } = this;
+    const send = reportingTo(deadlocks, driven);
     const text = textOf(args[0]);
     // The module begins each of its transactions with a list of statements, which is costly to parse.
     const statements = own !== undefined || watch.isActive || /READ[\s_]+ONLY/i.test(text) ? controlIn(dialect, text) : [];
@@ -83,22 +134,37 @@ class Lease {
     this.note(statements, end !== undefined);
     if (own === undefined) return this.inTurn(args, send);
     if (end === undefined) return this.inTurn(args, send, hasSavepoint ? own.sendsWritten() : undefined);
-    if (own.isUsed) return this.finish(own, end.kind !== 'rollback', args, send);
-    own.end(end.kind !== 'rollback');
+    // After a deadlock, code may begin again without a ROLLBACK.
+    const isCommit = end.kind === 'commit' || (end.kind !== 'rollback' && own.conflict === undefined);
+    if (own.isUsed) return this.finish(own, isCommit, args, driven);
+    own.end(isCommit);
     return this.inTurn(args, send);
   }
 
-  /** Preparing a statement does not run it. */
+  /** Preparing a statement does not run it, and its `execute` bypasses the methods of the connection. */
   prepare(args: readonly unknown[], send: Send): unknown {
+    const [statement, callback] = args as [unknown, Callback | undefined];
+    const watched = (prepared: Methods<'execute'>) =>
+      overlay(prepared, { execute: (...given: unknown[]) => this.run([statement, ...given], ([, ...rest]) => prepared.execute(...rest)) });
+    const done: Callback = (error, prepared) => callback?.(error, prepared && watched(prepared as Methods<'execute'>));
     this.use?.();
-    return this.inTurn(args, send);
+    return this.inTurn(callback === undefined ? args : [statement, done], send);
   }
 
-  /** The connection has returned to its pool. */
-  end(): void {
+  /** Code may release the connection without awaiting its COMMIT, which the pool must not overtake. */
+  release(toPool: () => unknown, isBroken: boolean): void {
+    const release = () => {
+      this.reset();
+      toPool();
+    };
+    if (this.queue === undefined || isBroken) release();
+    else void this.queue.then(release);
+  }
+
+  /** The connection has another user. */
+  reset(): void {
     this.own?.end(false);
-    this.own = this.use = undefined;
-    this.mayBeReadOnly = false;
+    this.own = this.use = this.deadlocks = this.readOnlyFor = undefined;
   }
 
   private inTurn(args: readonly unknown[], send: Send, wait?: Promise<unknown>): unknown {
@@ -115,12 +181,12 @@ class Lease {
   }
 
   private note(statements: readonly Statement[], hasEnded: boolean): void {
-    if (hasEnded) this.own = this.use = undefined;
-    this.mayBeReadOnly ||= statements.some(isReadOnly);
+    if (hasEnded) this.own = this.use = this.deadlocks = undefined;
+    for (const statement of statements) this.readOnlyFor = readOnlyAfter(this.dialect, this.readOnlyFor, statement);
     const last = statements.findLast(({ kind }) => kind === 'begin' || ENDS[this.dialect].includes(kind));
     if (this.own === undefined && last?.kind === 'begin' && this.watch.isActive) this.begin();
     else this.use?.();
-    if (this.mayBeReadOnly && this.own !== undefined) this.own.isFollowed = false;
+    if (this.readOnlyFor !== undefined && this.own !== undefined) this.own.isFollowed = false;
   }
 
   private begin(): void {
@@ -129,13 +195,16 @@ class Lease {
     // A pool of `mysql2` has no event for a connection that the application destroys.
     const manual = opening === undefined && this.isByHand ? watch.begin(() => connection.stream?.writable !== false) : undefined;
     [this.own, this.use] = [opening ?? manual?.own, manual?.use];
-    if (this.own !== undefined) this.own.connection = this.connectionOf(this.own);
+    if (this.own === undefined) return;
+    if (this.dialect === 'mysql') this.deadlocks = new DeadlockWatch(this.own);
+    this.own.connection = this.connectionOf(this.own, this.deadlocks);
   }
 
   /** After the end of the transaction, a statement would be autocommitted, or run in the transaction of the connection's next user. */
-  private connectionOf({ state }: OwnTransaction): OwnConnection {
-    const query = (text: string, values?: unknown[]) =>
+  private connectionOf({ state }: OwnTransaction, deadlocks: DeadlockWatch | undefined): OwnConnection {
+    const send = (text: string, values?: unknown[]) =>
       state.hasFailed || state.isClosed ? Promise.reject(state.refusal()) : called((done) => this.query([text, values, done]));
+    const query: typeof send = (...call) => deadlocks?.guard(() => send(...call)) ?? send(...call);
     return Object.assign(query, { resets: new Set<string>() });
   }
 
@@ -171,7 +240,7 @@ type Connection = Methods<'query' | 'execute' | 'prepare'> & {
 export function watchConnectionStatements(given: unknown, watch: TransactionWatch, isByHand = false): void {
   const connection = given as Connection;
   if (!hasMethods(connection, 'query')) return;
-  if (connection[WATCHED] !== undefined) return connection[WATCHED].end();
+  if (connection[WATCHED] !== undefined) return connection[WATCHED].reset();
   const originalOf = (name: keyof Methods<'query' | 'execute' | 'prepare'>) => {
     const own = Object.hasOwn(connection, name) ? connection[name] : undefined;
     // Each call looks the method up again, because tracing libraries patch the prototype.
@@ -194,6 +263,10 @@ export function watchPoolStatements(pool: unknown, watch: TransactionWatch, isBy
   if (!isEmitter(pool) || WATCHED in pool) return;
   Reflect.defineProperty(pool, WATCHED, { value: true, configurable: true });
   pool.on('acquire', (connection) => watchConnectionStatements(connection, watch, isByHand));
-  // `pg` passes an error before the client.
-  pool.on('release', (...args: unknown[]) => (Object(args.at(-1)) as Connection)[WATCHED]?.end());
+  // `mysql2` emits no event when it hands a connection to a waiting caller. The last argument of `pg` is the error of a broken connection.
+  for (const name of ['releaseConnection', '_release'].filter((method) => hasMethods(pool, method)))
+    wrapMethod(pool as unknown as Methods<string>, name, (release, connection: Connection, ...more: unknown[]) => {
+      const [lease, toPool] = [connection[WATCHED], () => release(connection, ...more)];
+      return lease === undefined ? toPool() : lease.release(toPool, Boolean(more[1]));
+    });
 }

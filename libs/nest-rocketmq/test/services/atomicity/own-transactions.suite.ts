@@ -84,6 +84,40 @@ export function ownSqlTransactions(world: World): void {
     expect(await published()).toEqual([1, 2]);
   });
 
+  if (world.dialect === 'mysql')
+    it('withdraws the sends beside and after a deadlock, and refuses the commit if its error is caught', async () => {
+      const { database, send, published } = await start(world);
+      const ways = followedWays(world);
+      const ends: boolean[] = [];
+      const update = (run: Run, rows: string) => Promise.resolve(run(`UPDATE locks SET count = count + 1 WHERE id ${rows}`));
+      await world.execute('DELETE FROM locks', `INSERT INTO locks VALUES ${Array.from({ length: 20 }, (_, id) => `(${id}, 0)`).join()}`);
+      // InnoDB rolls back the transaction that has changed fewer rows.
+      async function lose(begin: Begin, last: (deadlock: Promise<unknown>) => Promise<unknown>): Promise<unknown> {
+        const [first, others] = [signal(), signal()];
+        const winner = ways[0]!(async (run) => {
+          await first.fired;
+          for (let id = 1; id < 20; id += 1) await update(run, `= ${id}`);
+          others.fire();
+          await update(run, '= 0');
+        });
+        const loser = begin(async (run) => {
+          await update(run, '= 0');
+          await database.afterCompletion((isCommitted) => ends.push(isCommitted));
+          first.fire();
+          await others.fired;
+          await last(update(run, '= 1'));
+        });
+        return (await Promise.all([loser.catch((error: Error) => `${error.message} ${String(error.cause)}`), winner]))[0];
+      }
+      for (const begin of ways) {
+        expect(await lose(begin, (deadlock) => Promise.all([deadlock, send(1)]))).toMatch(/deadlock/i);
+        expect(await lose(begin, (deadlock) => deadlock.finally(() => send(2)))).toMatch(/deadlock/i);
+        expect(await lose(begin, (deadlock) => deadlock.catch(String))).toMatch(/rolled back|rollback/);
+      }
+      await eventually(() => ends.length === 3 * ways.length);
+      expect([await published(), ends.includes(true)]).toEqual([[], false]);
+    });
+
   if (world.dialect === 'postgres')
     it('keeps the error of a statement that has aborted the transaction, and runs no commit hook if that error is caught', async () => {
       const { database, send, published } = await start(world);
@@ -115,6 +149,55 @@ export function sendsOnConnections(world: World): void {
         await run('ROLLBACK');
       });
     expect(await world.published()).toEqual([1, 1]);
+  });
+
+  it('withdraws a send again in the transaction that follows a read-only one', async () => {
+    const { send, published } = await start(world);
+    await world.library.ordinary.session(async (run) => {
+      for (const text of ['START TRANSACTION READ ONLY', 'COMMIT', 'BEGIN', 'SELECT 1']) await run(text);
+      await send(1);
+      await run('ROLLBACK');
+    });
+    expect(await published()).toEqual([]);
+  });
+
+  if (world.dialect === 'postgres')
+    it("does not take the END of a function's body for a commit", async () => {
+      const { send, published } = await start(world);
+      await world.library.ordinary.session(async (run) => {
+        for (const text of ['BEGIN', 'SAVEPOINT before']) await run(text);
+        // PostgreSQL 13 refuses this syntax.
+        await Promise.resolve(run('CREATE FUNCTION one() RETURNS int BEGIN ATOMIC SELECT 1; END')).catch(String);
+        await run('ROLLBACK TO before');
+        await send(1);
+        await run('ROLLBACK');
+      });
+      expect(await published()).toEqual([]);
+    });
+
+  it('reports a commit that is implicit, or the last statement of a list', async () => {
+    const { database } = await start(world);
+    const ended = await new Promise((resolve, reject) => {
+      const session = world.library.ordinary.session(async (run) => {
+        for (const text of ['BEGIN', 'SELECT 1']) await run(text);
+        await database.afterCompletion(resolve);
+        await run(world.dialect === 'mysql' ? 'ANALYZE TABLE writes' : 'SELECT 1; COMMIT');
+      });
+      session.catch(reject);
+    });
+    expect(ended).toBe(true);
+  });
+
+  it('keeps a connection from its pool until the COMMIT that its code has not awaited is sent', async () => {
+    const { send, published } = await start(world);
+    let committed: unknown;
+    await world.library.ordinary.session(async (run) => {
+      for (const text of ['BEGIN', 'SELECT 1']) await run(text);
+      committed = Promise.all([send(1), run('COMMIT')]);
+    });
+    // Enough queries to use every connection.
+    await Promise.all([committed, ...Array.from({ length: 30 }, () => world.count('writes'))]);
+    expect(await published()).toEqual([1]);
   });
 
   it('lets sends leave in a session that is read-only by default, but not once its connection has returned to the pool', async () => {
