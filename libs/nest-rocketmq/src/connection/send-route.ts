@@ -14,8 +14,8 @@ export const OUTBOX_HANDLE = 'outbox';
 export interface StoreMessages {
   /** Undefined if the messages only have to stay behind those in the outbox. */
   readonly transaction: object | undefined;
-  /** Is awaited before the first message that later ones with its sharding key must not overtake. */
-  keepOrder(topic: string): Promise<void> | undefined;
+  /** Is called before the first message that later ones with its sharding key must not overtake. */
+  keepOrder(topic: string): void;
   /** Stores the messages of one call, and returns a result for each. */
   add(messages: readonly JoinedMessage[]): Promise<SendResult[]>;
 }
@@ -29,7 +29,7 @@ export interface SendRoute<Sender> {
 /** Keeps the sends outside transactions from overtaking the messages in an outbox. Both methods return undefined if a send can leave at once. */
 export interface SendOrder<Sender> {
   /** For a message with a sharding key that the outbox can store. */
-  routeOf(sender: Sender, topic: string): SendRoute<Sender> | undefined;
+  routeOf(sender: Sender, topic: string, patience: SendOptions['patience']): SendRoute<Sender> | undefined;
   /** For any other message: resolves when the outbox has sent the earlier ones with its key. @throws SendFailed */
   turnOf(sender: Sender, topic: string, key: string, options: SendOptions): Promise<void> | undefined;
 }

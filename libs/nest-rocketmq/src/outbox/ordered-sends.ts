@@ -15,6 +15,9 @@ const CALLS_PER_TRANSACTION = 64;
 const SEND_TIMEOUT_MS = 3000;
 const FIRST_LOOK_MS = 5;
 const LAST_LOOK_MS = 160;
+const RETRY_MS = 500;
+/** As many as may wait for a broker. */
+const PATIENT_CALLS_MAX = 20_000;
 
 interface Parts {
   readonly destinations: Destinations;
@@ -32,6 +35,8 @@ interface Parts {
 
 interface Call {
   readonly messages: readonly OutboxMessage[];
+  /** Whether the call may still wait for the end of an outage, because nobody would see its failure. */
+  readonly isPatient: () => boolean;
   readonly settle: (written: Promise<unknown>) => void;
 }
 
@@ -42,16 +47,17 @@ export class OrderedSends implements SendOrder<RocketMQConnection> {
   private readonly running = new Set<Promise<unknown>>();
   private readonly queue: Call[] = [];
   private writing: Promise<void> | undefined;
+  private isStopping = false;
   private hasStopped = false;
 
   constructor(private readonly parts: Parts) {}
 
-  routeOf(sender: RocketMQConnection, topic: string): SendRoute<RocketMQConnection> | undefined {
+  routeOf(sender: RocketMQConnection, topic: string, patience: SendOptions['patience']): SendRoute<RocketMQConnection> | undefined {
     const isOrdered = this.isOrdered(sender, topic);
     if (isOrdered === false) return undefined;
     return {
       join: (_, joined, alone) => {
-        const store = () => joined(this.parts.sends.storeOf(undefined, (messages) => this.enqueue(messages)));
+        const store = () => joined(this.parts.sends.storeOf(undefined, (messages) => this.enqueue(messages, patience)));
         const sent = isPromise(isOrdered) ? Promise.resolve(isOrdered).then((is) => (is ? store() : alone())) : store();
         this.running.add(sent);
         return sender.track(sent).finally(() => this.running.delete(sent));
@@ -79,6 +85,7 @@ export class OrderedSends implements SendOrder<RocketMQConnection> {
 
   /** Resolves when the running sends are in the outbox, where the relay finds them before it stops. */
   async stop(): Promise<void> {
+    this.isStopping = true;
     while (this.running.size > 0) await Promise.allSettled(this.running);
     this.hasStopped = true;
     await this.parts.topics.stop();
@@ -100,10 +107,12 @@ export class OrderedSends implements SendOrder<RocketMQConnection> {
   }
 
   /** One transaction runs at a time. That keeps the order of the calls, and lets concurrent ones share a commit and a connection. */
-  private async enqueue(messages: readonly OutboxMessage[]): Promise<void> {
+  private async enqueue(messages: readonly OutboxMessage[], patience: SendOptions['patience']): Promise<void> {
     for (const message of messages) this.parts.assertStorable?.(message);
+    const endMs = this.clock.monotonic() + (patience?.waitMs ?? 0);
+    const isPatient = () => patience?.isObserved() === false && !this.isStopping && this.clock.monotonic() < endMs;
     await new Promise((settle) => {
-      this.queue.push({ messages, settle });
+      this.queue.push({ messages, isPatient, settle });
       this.writing ??= detached(() => this.write());
     });
   }
@@ -112,11 +121,18 @@ export class OrderedSends implements SendOrder<RocketMQConnection> {
     while (this.queue.length > 0) {
       const calls = this.queue.splice(0, CALLS_PER_TRANSACTION);
       const written = this.parts.insert(calls.flatMap(({ messages }) => messages));
-      for (const { settle } of calls) settle(written);
-      await written.catch((error: unknown) => {
-        // Otherwise, each further group would wait for the database in its turn.
-        if (isOutage(error)) for (const { settle } of this.queue.splice(0)) settle(written);
-      });
+      const error = await written.then(
+        () => undefined,
+        (thrown: unknown) => thrown,
+      );
+      // A transaction that has lost its connection may have committed, so it is not repeated.
+      if (!(error instanceof DatabaseUnavailableError)) for (const { settle } of calls.splice(0)) settle(written);
+      if (error === undefined || !isOutage(error)) continue;
+      // Otherwise, each further group would wait for the database in its turn.
+      for (const call of [...calls, ...this.queue.splice(0)])
+        if (call.isPatient() && this.queue.length < PATIENT_CALLS_MAX) this.queue.push(call);
+        else call.settle(written);
+      if (this.queue.length > 0) await sleep(this.clock, RETRY_MS);
     }
     this.writing = undefined;
   }

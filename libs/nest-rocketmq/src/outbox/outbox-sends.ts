@@ -9,7 +9,7 @@ import { JoinedSends, type Append, type Outbox } from './joined-sends.js';
 import { MissingRelay } from './missing-relay.js';
 import { OrderedSends } from './ordered-sends.js';
 import { OrderedTopics, type TopicMarks } from './ordered-topics.js';
-import type { OutboxMessage, WithRows } from './outbox-store.js';
+import type { OutboxMessage, OutboxUpkeep, WithRows } from './outbox-store.js';
 import type { RelayOptions } from './relay-loop.js';
 import type { BatchStore } from './relay-store.js';
 
@@ -17,7 +17,12 @@ interface Parts {
   readonly connection: RocketMQConnection;
   readonly destinations: Destinations;
   readonly transactions: UnitOfWork;
-  readonly outbox: Outbox & { assertStorable?(message: OutboxMessage): void };
+  readonly outbox: Outbox & {
+    assertStorable?(message: OutboxMessage): void;
+    /** A database in which the application can hold all connections has these two. */
+    appendAlone?(messages: readonly OutboxMessage[]): Promise<void>;
+    readPromptly?<T>(read: (rows: OutboxUpkeep) => Promise<T>): Promise<T | undefined>;
+  };
   readonly store: BatchStore;
   readonly withRows: WithRows;
   readonly marks: TopicMarks;
@@ -54,11 +59,14 @@ export class OutboxSends {
       sends,
       assertStorable: (message) => outbox.assertStorable?.(message),
       insert: async (messages) => {
-        await transactions.runOrJoin((transaction) => outbox.append(transaction, messages, 0), {});
+        await (outbox.appendAlone?.(messages) ?? transactions.runOrJoin((transaction) => outbox.append(transaction, messages, 0), {}));
         this.missingRelay?.noteCommit();
       },
       isBlocked: () => hasOneConnection && scopeOfSend() !== undefined,
-      lastWaiting: (key, upTo) => withRows((rows) => rows.lastWaiting(destinations.scope, key, upTo)),
+      lastWaiting: (key, upTo) => {
+        const read = (rows: OutboxUpkeep) => rows.lastWaiting(destinations.scope, key, upTo);
+        return outbox.readPromptly?.(read) ?? withRows(read);
+      },
     });
   }
 

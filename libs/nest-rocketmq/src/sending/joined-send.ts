@@ -1,12 +1,13 @@
 // Codecs and interceptors run here and not in the relay, because they may read the context of the caller.
+import { isProxy } from 'node:util/types';
 import type { BatchItemResult, SendResult } from 'rocketmq-core/client';
+import { withExcusedRejection } from '../common/excused-rejection.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import type { SendRoute, StoreMessages } from '../connection/send-route.js';
 import { scopeOfSend } from '../connection/send-scope.js';
 import { parseDestination } from './destination.js';
 import { assertGeneratedId, hasOrder, plainSendOptionsOf } from './message-options.js';
 import { outgoingMessage, repeatableIdOf, type Draft } from './outgoing.js';
-import { reportedIfUnawaited } from './unawaited.js';
 
 /** An invalid destination is refused when the message is built. */
 function topicOf({ destination }: Draft): string {
@@ -23,8 +24,16 @@ export function routeOf(connection: RocketMQConnection, drafts: readonly Draft[]
   const scope = scopeOfSend();
   if (scope !== undefined || order === undefined) return scope;
   const ordered = drafts.find(({ options }) => hasOrder(options) && options.selector === undefined);
-  const route = ordered && order.routeOf(connection, topicOf(ordered));
-  return route && { join: (...send) => reportedIfUnawaited(route.join(...send), connection, ordered.destination) };
+  if (ordered === undefined) return undefined;
+  const topic = topicOf(ordered);
+  const route = order.routeOf(connection, topic, ordered.patience);
+  if (route === undefined) return undefined;
+  // The caller's code does not show that this send needs the database, so no failure of it may end the process.
+  const report = (error: unknown, isAwaited: boolean | undefined) => {
+    if (isAwaited !== true) connection.unwrap().failedSends.report('a send has failed; await it to handle the error', topic, error);
+    return isAwaited !== true;
+  };
+  return { join: (...send) => withExcusedRejection(route.join(...send), report, isProxy(connection)) };
 }
 
 /** For a request or a transactional message, which the outbox cannot store. @returns undefined if it can leave at once */
@@ -43,7 +52,7 @@ export async function storeOne(
   const options = plainSendOptionsOf(draft.options);
   const repeatableId = repeatableIdOf(draft, store.transaction);
   const encoded = await outgoingMessage(draft, connection);
-  if (hasOrder(draft.options)) await store.keepOrder(encoded.topic);
+  if (hasOrder(draft.options)) store.keepOrder(encoded.topic);
   return connection.sends.beforeOutbox({ kind, messages: [encoded], shardingKey: options.shardingKey }, async ([message = encoded]) => {
     const [result] = await store.add([{ message, options, repeatableId }]);
     return result as SendResult;
@@ -58,7 +67,7 @@ export async function storeBatch(
   const options = drafts.map((draft) => plainSendOptionsOf(draft.options));
   const ids = drafts.map((draft) => repeatableIdOf(draft, store.transaction));
   const messages = await Promise.all(drafts.map(async (draft) => outgoingMessage(draft, connection)));
-  if (drafts.some((draft) => hasOrder(draft.options))) await store.keepOrder(messages[0]?.topic ?? '');
+  if (drafts.some((draft) => hasOrder(draft.options))) store.keepOrder(messages[0]?.topic ?? '');
   return connection.sends.beforeOutbox({ kind: 'batch', messages }, async (changed) => {
     const results = await store.add(changed.map((message, at) => ({ message, options: options[at] ?? {}, repeatableId: ids[at] })));
     return results.map((result): BatchItemResult => ({ sent: true, result }));

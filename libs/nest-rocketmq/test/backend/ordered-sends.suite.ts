@@ -119,6 +119,20 @@ export function orderedSends(stage: Stage, { module, deleteMarks, whileDown }: D
       expect(results.map(({ queueOffset }) => queueOffset >= 0)).toEqual([true, true, true, true]);
     });
 
+    it('is logged if it fails in an outage and nobody awaits it, whereas an event without a subscriber waits for the database', async () => {
+      const { events, send, place, warnings } = await start();
+      await place(1);
+      await whileDown(async () => {
+        await expect(send(0)).rejects.toThrow();
+        void send(0);
+        await eventually(() => warnings.some((text) => text.includes('await it to handle the error')));
+        events.emit(stage.topic, new RocketMQRecord(2, KEY));
+        await expect(lastValueFrom(events.emit(stage.topic, new RocketMQRecord(0, KEY)))).rejects.toThrow();
+      });
+      await start({ hasRelay: true });
+      expect(await published(2)).toEqual([1, 2]);
+    });
+
     it('is relayed before the application ends, even if nobody awaits it', async () => {
       const { app, send, place, warnings } = await start({ hasRelay: true });
       await place(1);

@@ -98,7 +98,7 @@ function probeOf({ logins, settings }: LibraryPoolState): ProbeConnection {
       driver = login.driver;
       return String(driverConnectionOf((await login.done) as object, false, ignore)?.id);
     },
-    query: (text) => called((done) => (driver as Methods<'query'>).query(text, done)),
+    query: (text, values) => called((done) => (driver as Methods<'query'>).query(text, values, done)),
     close() {
       isClosed = true;
       if (driver !== undefined) closeDriverConnection(driver);

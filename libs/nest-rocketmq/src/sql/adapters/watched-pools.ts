@@ -27,7 +27,7 @@ interface PgClient extends EventEmitter {
   /** The former name. Newer versions log a deprecation when it is read. */
   readonly activeQuery?: PgQuery | null;
   connect(): Promise<unknown>;
-  query(text: string): Promise<unknown>;
+  query(text: string, values?: unknown[]): Promise<unknown>;
   end(): Promise<void>;
 }
 
@@ -76,7 +76,7 @@ const pgPool = (pool: PgPool): WatchedPool => ({
     const client = new pool.Client(pool.options).on('error', ignore);
     return {
       connect: () => client.connect().then(() => String(client.processID)),
-      query: (text) => client.query(text),
+      query: (text, values) => client.query(text, values),
       close: () => endPgClient(client),
     };
   },
@@ -147,7 +147,7 @@ const mysql2Pool = (pool: MySql2Pool): WatchedPool => ({
         connection = (await called((callback) => own.getConnection(callback))) as MySql2Connection;
         return String(connection.threadId);
       },
-      query: (sql) => called((callback) => connection.query({ sql, rowsAsArray: false, nestTables: false }, callback)),
+      query: (sql, values) => called((callback) => connection.query({ sql, values, rowsAsArray: false, nestTables: false }, callback)),
       close: () => own._allConnections.toArray().forEach(destroy),
     };
   },
@@ -209,7 +209,7 @@ export function mariaDbPool(pool: EventEmitter & { readonly closed: boolean }): 
       const connection = new sample.constructor(Object.fromEntries(options)).on('error', ignore);
       return {
         connect: () => connection.connect().then(() => String(connection.info.threadId)),
-        query: (sql) => new Promise((resolve, reject) => connection.query({ sql }, resolve, reject)),
+        query: (sql, values) => new Promise((resolve, reject) => connection.query({ sql, values }, resolve, reject)),
         close: () => void connection.socket?.destroy(new Error('the probe has ended')),
       };
     },

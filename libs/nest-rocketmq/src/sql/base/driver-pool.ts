@@ -14,11 +14,11 @@ export interface PooledConnection {
   close(error: Error): void;
 }
 
-/** A connection with the settings of the pool, but outside it, because dead connections may have exhausted the pool. */
+/** A connection with the settings of the pool, but outside it, because the pool may be exhausted. */
 export interface ProbeConnection {
   /** @returns the session id that the server or a pooler has announced */
   connect(): Promise<string>;
-  query(text: string): Promise<unknown>;
+  query(text: string, values?: unknown[]): Promise<unknown>;
   close(): void;
 }
 

@@ -10,12 +10,13 @@ import { OUTBOX_PLACEHOLDER } from '../joining/postponed-sends.js';
 import { readIsolationLevel } from '../joining/server-session.js';
 import { watchCommit } from '../adapters/commit-watch.js';
 import { OutboxRows } from './outbox-rows.js';
-import { WITH_ROWS, RELAY_IDLE_SECONDS, type OutboxMessage, type WithRows } from '../../outbox/outbox-store.js';
+import { WITH_ROWS, RELAY_IDLE_SECONDS, type OutboxMessage, type OutboxUpkeep, type WithRows } from '../../outbox/outbox-store.js';
 import { appendRows, sendWriter } from './outbox-writer.js';
 import type { BatchStore, RowsLease } from '../../outbox/relay-store.js';
 import type { Append } from '../../outbox/joined-sends.js';
 import { causeText } from '../../supervision/driver-errors.js';
 import type { OwnTransaction } from '../../unit-of-work/own-transaction.js';
+import { onAnyConnection } from '../runner/spare-connection.js';
 import type { SentTable } from './sent-table.js';
 import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
 
@@ -107,6 +108,25 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     if (!isPostponed) await appendRows(this.sql, query, rows, () => this.commitStepsOf(transaction, query));
     if (managed === undefined || turn === undefined) this.onAppend?.();
     else managed.effects.onClose(this.reportEnd);
+  }
+
+  /** Stores the messages of sends outside transactions. */
+  async appendAlone(messages: readonly OutboxMessage[]): Promise<void> {
+    await onAnyConnection(
+      this.runner.owner.adapter.watchedPool?.(),
+      (isWanted) => this.runner.run(async (transaction) => (isWanted() ? this.append(transaction, messages, 0) : undefined)),
+      (query) => sendWriter(this.sql, undefined).insertAtCommit(query, messages),
+    );
+    this.reportEnd(true);
+  }
+
+  /** Reads rows for a send that is waiting for the result. */
+  readPromptly<T>(read: (rows: OutboxUpkeep) => Promise<T>): Promise<T | undefined> {
+    return onAnyConnection(
+      this.runner.owner.adapter.watchedPool?.(),
+      (isWanted) => this[WITH_ROWS](async (rows) => (isWanted() ? read(rows) : undefined)),
+      (query) => read(new OutboxRows(this.sql, query)),
+    );
   }
 
   async withLease<T>(work: (lease: RowsLease) => Promise<T>): Promise<T | undefined> {

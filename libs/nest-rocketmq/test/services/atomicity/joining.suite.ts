@@ -272,6 +272,10 @@ export function typeOrmDetails(world: World, rival: () => Library): void {
       const add = () => outbox.add(source().manager, world.topic, 1);
       await database.transaction(add);
       await expect(source().transaction(add)).rejects.toThrow('Pass the transaction object');
+      await expect(source().transaction((manager) => (void add(), manager.query(insert('a'))))).rejects.toThrow(
+        'Pass the transaction object',
+      );
+      expect(await written()).toEqual([]);
       expect(warnings).toEqual([]);
       await source().transaction(() => database.outside(add));
       expect(warnings).toEqual([expect.stringContaining('passed a non-transactional database client to outbox.add')]);

@@ -143,6 +143,27 @@ export function sendingContract(world: World): void {
 }
 
 export function lockingContract(world: World): void {
+  it('stores the sends with a sharding key of callers that hold every connection of the pool', async () => {
+    const service = await world.start();
+    const { database, template } = service;
+    const { adapter, ordinary } = world.library;
+    const send = (payload: number) => template.send(world.topic, payload, { shardingKey: 'key' });
+    await database.transaction(() => send(-1));
+    const holders = numbers(adapter.poolSize ?? 0);
+    const isFull = signal();
+    let held = 0;
+    const holdAndSend = (payload: number) =>
+      ordinary.session(async (run) => {
+        await run('SELECT 1');
+        if ((held += 1) === holders.length) isFull.fire();
+        await isFull.fired;
+        await send(payload);
+      });
+    await Promise.all(holders.map(holdAndSend));
+    await service.outboxSent();
+    expect((await world.published()).sort((a, b) => a - b)).toEqual([-1, ...holders]);
+  });
+
   it.each([
     ['one new key', ['a', 'a', 'a', 'a', 'a']],
     ['neighbouring new keys', ['a', 'b', 'c', 'd', 'e']],
