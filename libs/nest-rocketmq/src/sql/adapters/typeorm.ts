@@ -216,7 +216,9 @@ function watchRunner(runner: QueryRunner, watch: TransactionWatch): void {
     const { own, use } = watch.begin(() => own.connection !== undefined && !runner.isReleased);
     const current: typeof begun = (begun = { own });
     // TypeORM's own START TRANSACTION is no use of the transaction.
-    return Promise.resolve(watch.within(own, () => start(...args))).then(() => void (current.use = use));
+    const started = Promise.resolve(watch.within(own, () => start(...args))).then(() => void (current.use = use));
+    // Without a connection, nothing else would end it, and the context of a loop would collect one in each round.
+    return started.finally(() => own.connection ?? own.end(false));
   });
 }
 

@@ -2,6 +2,7 @@ import { eventually } from 'rocketmq-core/internal/testing';
 import type { DataSource, EntitySubscriberInterface } from 'typeorm';
 import { seedsOf } from '../../../../rocketmq-core/test/kit/seeds.js';
 import { SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
+import { ownScopes } from '../../../src/connection/send-scope.js';
 import { ownTransactions } from '../../backend/own-transactions.suite.js';
 import { signal } from '../../listening.js';
 import { Write } from '../database/libraries.js';
@@ -329,6 +330,20 @@ export function typeOrmSubscribers(world: World): void {
     };
     await withSubscriber({ afterInsert: () => send(1) }, () => expect(source().transaction(work)).rejects.toBe(refusal));
     expect(await published()).toEqual([1]);
+  });
+
+  it('does not collect the transactions of a loop that have failed to start', async () => {
+    await start(world);
+    const beforeTransactionStart: EntitySubscriberInterface['beforeTransactionStart'] = ({ queryRunner }) =>
+      'isOfTest' in queryRunner.data ? Promise.reject(refusal) : undefined;
+    await withSubscriber({ beforeTransactionStart }, async () => {
+      for (let round = 0; round < 3; round += 1) {
+        const runner = Object.assign(source().createQueryRunner(), { data: { isOfTest: true } });
+        await expect(runner.startTransaction()).rejects.toBe(refusal);
+        await runner.release();
+      }
+      expect(ownScopes()).toHaveLength(1);
+    });
   });
 
   it('keeps the order of a send and a later outbox.add with the same key', async () => {
