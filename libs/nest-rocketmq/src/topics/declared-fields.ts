@@ -31,14 +31,21 @@ interface Field {
   readonly value: unknown;
   readonly isSuspect: boolean;
   isRead: boolean;
+  /** Whether the schema has listed the keys of this field's object, as it does in order to copy that object. */
+  isListed: boolean;
   probe?: Probe | undefined;
 }
 
-type IsRemoved = (suspect: Field, siblings: readonly Field[]) => boolean;
+const OMITTED = Symbol('omitted');
+/** A value that no type accepts. */
+const FOREIGN = Symbol('foreign');
+
+/** @returns what takes the place of the suspect, or undefined to keep it */
+type Change = (suspect: Field, siblings: readonly Field[]) => typeof OMITTED | typeof FOREIGN | undefined;
 
 const dataProperty = (value: unknown) => ({ value, enumerable: true, configurable: true, writable: true });
 
-/** A copy of an object that records which of its suspects are read. */
+/** A copy of an object that records what a schema looks at. */
 class Probe {
   readonly copy: object;
   private readonly fields: readonly Field[];
@@ -48,12 +55,12 @@ class Probe {
     members: Members,
     output: unknown,
   ) {
-    this.copy = Array.isArray(members) ? [] : {};
+    const copy = Array.isArray(members) ? [] : {};
     this.fields = Object.keys(members).map((key) => {
-      const field: Field = { key, value: members[key], isSuspect: isSuspect(members, key, output), isRead: false };
+      const field: Field = { key, value: members[key], isSuspect: isSuspect(members, key, output), isRead: false, isListed: false };
       // A suspect is copied only when it is read, because the relations of an entity may form a cycle.
       const get = () => {
-        if (!field.isRead) field.probe = probeOf(field.value, memberOf(output, key));
+        field.probe ??= probeOf(field.value, memberOf(output, key));
         field.isRead = true;
         return field.probe?.copy ?? field.value;
       };
@@ -61,23 +68,48 @@ class Probe {
       function set(this: object, value: unknown) {
         Object.defineProperty(this, key, dataProperty(value));
       }
-      Object.defineProperty(this.copy, key, field.isSuspect ? { get, set, enumerable: true, configurable: true } : dataProperty(get()));
+      Object.defineProperty(copy, key, field.isSuspect ? { get, set, enumerable: true, configurable: true } : dataProperty(get()));
       return field;
     });
+    this.copy = this.fields.some(({ isSuspect }) => isSuspect) ? watched(copy, this.fields) : copy;
   }
 
-  /** @returns the input itself if nothing is removed from it */
-  without(isRemoved: IsRemoved): unknown {
+  /** @returns the input itself if nothing in it changes */
+  changed(change: Change): unknown {
     const { fields } = this;
-    const kept = fields.filter((field) => !field.isSuspect || !isRemoved(field, fields));
-    const entries = kept.map(({ key, value, probe }) => [key, probe === undefined ? value : probe.without(isRemoved)] as const);
-    if (kept.length === fields.length && entries.every(([, value], at) => Object.is(value, fields[at]?.value))) return this.input;
-    return Array.isArray(this.copy) ? Object.assign([], Object.fromEntries(entries)) : Object.fromEntries(entries);
+    const entries = fields.map((field) => {
+      const replacement = field.isSuspect ? change(field, fields) : undefined;
+      return [field.key, replacement ?? (field.probe === undefined ? field.value : field.probe.changed(change))] as const;
+    });
+    if (entries.every(([, value], at) => Object.is(value, fields[at]?.value))) return this.input;
+    const members = Object.fromEntries(entries.filter(([, value]) => value !== OMITTED));
+    return Array.isArray(this.copy) ? Object.assign([], members) : members;
   }
 
-  get hasReadSuspect(): boolean {
-    return this.fields.some(({ isSuspect, isRead, probe }) => (isSuspect && isRead) || probe?.hasReadSuspect === true);
+  get listedSuspects(): readonly string[] {
+    return this.fields.flatMap(({ key, isSuspect, isListed, probe }) => [
+      ...(isSuspect && isListed ? [key] : []),
+      ...(probe?.listedSuspects ?? []),
+    ]);
   }
+}
+
+/** A schema can also depend on a field without reading its value, by listing the keys or by asking for one of them. */
+function watched(copy: object, fields: readonly Field[]): object {
+  const byKey = new Map<PropertyKey, Field>(fields.map((field) => [field.key, field]));
+  const asked = (key: PropertyKey) => {
+    const field = byKey.get(key);
+    if (field?.isListed === false) field.isRead = true;
+    return key;
+  };
+  return new Proxy(copy, {
+    has: (_, key) => Reflect.has(copy, asked(key)),
+    getOwnPropertyDescriptor: (_, key) => Reflect.getOwnPropertyDescriptor(copy, asked(key)),
+    ownKeys: () => {
+      for (const field of fields) field.isListed = true;
+      return Reflect.ownKeys(copy);
+    },
+  });
 }
 
 function probeOf(input: unknown, output: unknown): Probe | undefined {
@@ -99,33 +131,78 @@ function readWhole(value: unknown, seen = new Set<unknown>()): boolean {
   return areKnown && (isCollection || Array.isArray(value) || isLiteral(value));
 }
 
-/** Continues at once if the schema does, because the caller may change the payload after its call. A failure leads to the fallback. */
-function afterValidation(schema: StandardSchema, input: unknown, fallback: unknown, next: (output: unknown) => unknown): unknown {
+type Later<T> = T | Promise<T>;
+
+/** Continues at once if it can, because the caller may change the payload after its call. */
+const after = <T, R>(value: Later<T>, next: (value: T) => Later<R>): Later<R> => (isPromise(value) ? value.then(next) : next(value));
+
+const INVALID = Symbol('invalid');
+
+/** Returns the schema's output, or INVALID. */
+type Run = (input: unknown) => unknown;
+
+function runOf(schema: StandardSchema, isAsync: boolean): Run {
   const decide = (result: Awaited<ReturnType<StandardSchema['~standard']['validate']>>) =>
-    result.issues === undefined ? next(result.value) : fallback;
-  try {
-    const result = schema['~standard'].validate(input);
-    return isPromise(result) ? result.then(decide).catch(() => fallback) : decide(result);
-  } catch {
-    return fallback;
-  }
+    result.issues === undefined ? result.value : INVALID;
+  return (input) => {
+    try {
+      const result = schema['~standard'].validate(input);
+      if (!isPromise(result)) return decide(result);
+      const settled = result.then(decide).catch(() => INVALID);
+      // A synchronous schema of zod returns a promise if one of its functions throws.
+      return isAsync ? settled : INVALID;
+    } catch {
+      return INVALID;
+    }
+  };
+}
+
+/** An object with more names than this is a record, and a trial for each of them would take quadratic time. */
+const SINGLE_TRIALS_MAX = 64;
+
+/** Finds the names whose fields can hold anything, or be missing, without a change in the output. */
+function unusedAmong(names: readonly string[], probe: Probe, output: unknown, run: Run): Later<readonly string[]> {
+  const areUnused = (some: ReadonlySet<string>) => {
+    const isUnnoticed = (replacement: ReturnType<Change>) =>
+      after(run(probe.changed(({ key, isListed }) => (isListed && some.has(key) ? replacement : undefined))), (again) =>
+        isDeepStrictEqual(again, output),
+      );
+    return after(isUnnoticed(FOREIGN), (acceptsAnything) => acceptsAnything && isUnnoticed(OMITTED));
+  };
+  return after(areUnused(new Set(names)), (areAll) => {
+    if (areAll) return names;
+    if (names.length === 1 || names.length > SINGLE_TRIALS_MAX) return [];
+    const trials = names.map((name) => areUnused(new Set([name])));
+    // eslint-disable-next-line @typescript-eslint/await-thenable -- only some of the trials may be asynchronous
+    return after(trials.some(isPromise) ? Promise.all(trials) : trials, (results) => names.filter((_, at) => results[at] === true));
+  });
 }
 
 /**
- * A field is undeclared if the schema never reads it, which does not depend on random defaults. A schema that copies its whole input reads every
- * field, so the remaining suspects are also removed if the output is the same without them.
+ * A field is undeclared if the schema never looks at it, which does not depend on random defaults. A schema that copies an object looks at all of its
+ * fields, so these are found by trials, provided that the output is the same in each run.
  * @param output the schema's output for the payload
  * @returns the payload itself if all of its fields are declared, and a promise only if the schema is asynchronous
  */
-export function declaredPartOf(payload: unknown, output: unknown, schema: StandardSchema): unknown {
+export function declaredPartOf(payload: unknown, output: unknown, schema: StandardSchema, isAsync: boolean): unknown {
   const probe = probeOf(payload, output);
   if (probe === undefined) return payload;
-  return afterValidation(schema, probe.copy, payload, (probed) => {
+  const run = runOf(schema, isAsync);
+  const without = (isRemoved: (...args: Parameters<Change>) => boolean) =>
+    probe.changed((...args) => (isRemoved(...args) ? OMITTED : undefined));
+  return after(run(probe.copy), (probed) => {
+    if (probed === INVALID) return payload;
+    const names = [...new Set(probe.listedSuspects)];
     // Hidden state may hold an unread object, unless the output shows that this object was taken apart.
-    if (!readWhole(probed)) return probe.without(({ isRead }, siblings) => !isRead && siblings.some(({ isSuspect }) => !isSuspect));
-    const read = probe.without(({ isRead }) => !isRead);
-    if (!probe.hasReadSuspect) return read;
-    const least = probe.without(() => true);
-    return afterValidation(schema, least, read, (again) => (isDeepStrictEqual(again, output) ? least : read));
+    if (!readWhole(probed)) return without(({ isRead }, siblings) => !isRead && siblings.some(({ isSuspect }) => !isSuspect));
+    if (names.length === 0) return without(({ isRead }) => !isRead);
+    // The last run shows whether the trials have differed only because of the time or of chance.
+    return after(unusedAmong(names, probe, output, run), (unused) =>
+      after(run(payload), (last) => {
+        const isRepeatable = isDeepStrictEqual(last, output);
+        const removable = new Set(unused);
+        return without(({ key, isRead, isListed }) => (isListed && isRepeatable ? removable.has(key) : !isRead));
+      }),
+    );
   });
 }
