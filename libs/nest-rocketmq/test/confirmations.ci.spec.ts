@@ -437,3 +437,10 @@ describe.each(requests)('%s', (_, accepted, prepare) => {
     expect(await request().catch(() => false)).toBe(end === 'succeeds');
   });
 });
+
+it('reports an unconfirmed send that nobody awaits, instead of ending the process', async () => {
+  resultOf = () => 'flush-disk-timeout';
+  void new RocketMQTemplate(connection).send(name, 'order');
+  await until(() => client.failedSends.problems.length > 0);
+  expect(client.failedSends.problems).toMatchObject([{ reason: expect.stringContaining('FLUSH_DISK_TIMEOUT') }]);
+});

@@ -102,6 +102,7 @@ describe('a typed topic', () => {
     }
   }
 
+  const renaming = z.preprocess((input: typeof ann) => ({ ...input, title: input.name.trim() }), z.object({ title: z.string() }));
   const cases: [string, z.ZodType, unknown, unknown][] = [
     ['an object', user, { ...ann, ...secret }, ann],
     ['nested objects', z.object({ all: z.array(user) }), { all: [ann, { ...ann, ...secret }] }, { all: [ann, ann] }],
@@ -114,6 +115,7 @@ describe('a typed topic', () => {
     ['a random transformation', user.partial().transform(({ name }) => `${name} ${randomUUID()}`), { ...ann, ...secret }, ann],
     ['an output of a class', user.transform(({ name }) => new Named(name)), { ...ann, ...secret }, ann],
     ['a schema that copies its input', z.preprocess((input) => ({ ...(input as object) }), user), { ...ann, ...secret }, ann],
+    ['a schema that copies its input to rename a field', renaming, { ...ann, ...secret }, ann],
     ['a converted value', z.object({ at: z.coerce.date() }), { at: new Date(0), ...secret }, { at: new Date(0).toJSON() }],
   ];
   it.each(cases)('leaves out the undeclared fields of %s', async (_, schema, payload, expected) => {
@@ -131,9 +133,17 @@ describe('a typed topic', () => {
     ['a field that becomes private', free.transform(({ data }) => ({ sealed: new Sealed(data) }))],
     ['an optional field that becomes private', z.object({ data: user.loose().optional() }).transform(({ data }) => new Sealed(data))],
     ['a field in a closure', free.transform(({ data }) => ({ read: () => data }))],
+    ['a field whose keys are listed', free.transform(({ data }) => Object.keys(data as object))],
+    ['a field whose keys are looked up', free.transform(({ data }) => 'name' in (data as object) && Object.hasOwn(data as object, 'tags'))],
   ])('sends all that is declared by %s', async (_, schema) => {
     const payload = { data: { ...ann, tags: [{ id: 1 }] } };
     for (const topic of [typed(schema), typed(later(schema))]) expect(await sent(topic, payload)).toEqual(payload);
+  });
+
+  const names = z.object({ name: z.string(), fullName: z.string() }).partial();
+  it.each([names, names.strict()])('sends the old name of a field beside the new one, if the schema declares both (%#)', async (schema) => {
+    const topic = typed(schema.transform(({ name, fullName }) => ({ fullName: fullName ?? name })));
+    expect(await sent(topic, { ...ann, fullName: 'Ann' })).toEqual({ ...ann, fullName: 'Ann' });
   });
 
   it.each(ways)('leaves out an undeclared field with %s, and does not change the payload', async (_, way) => {
@@ -163,6 +173,8 @@ describe('a value that JSON would lose', () => {
     ['the payload is a Map', new Map([['secret', 1]])],
     ['the payload is not a finite number', NaN],
     ['the field sums.1 of the payload is not a finite number', { sums: [null, -Infinity] }],
+    ['the field total of the payload is a promise', { total: Promise.resolve('secret') }],
+    ['the field pattern of the payload is a RegExp', { pattern: /secret/ }],
     ['the field at of the payload is an invalid Date', { at: new Date(NaN) }],
     ['the field cart.items of the payload is a Set', { cart: { toJSON: () => ({ items: new Set([1]) }) } }],
   ])('is refused by its path: %s', async (start, refused) => {
@@ -186,13 +198,23 @@ describe('a value that JSON would lose', () => {
     expect(JSON.stringify(log.mock.calls)).toContain(text);
   });
 
-  it.each(['users', typed(z.unknown())])('is reported if nobody awaits its send (%#)', async (destination) => {
-    const field = randomUUID();
-    void template.send(destination, { [field]: NaN });
-    await eventually(() => connection.unwrap().failedSends.problems.length > 0 && lastFailure().includes(field));
-    expect(lastFailure()).toContain('not a finite number');
+  const request: Send = (...args) => template.sendAndReceive(...args);
+  it.each([...ways.slice(0, 3), ['sendAndReceive', request] as const])('is reported if nobody awaits %s', async (_, way) => {
+    const refusals: [Destination, unknown, string][] = [
+      ['users', NaN, 'not a finite number'],
+      [typed(z.number()), NaN, 'is not valid'],
+      [typed(z.unknown()), NaN, 'not a finite number'],
+      ['users', 1n, 'BigInt'],
+      ['users', Buffer.alloc(5_000_000), 'exceeds the limit'],
+    ];
+    for (const [destination, refused, reason] of refusals) {
+      const report = jest.spyOn(connection.unwrap().failedSends, 'report');
+      void way(destination, refused, { tag: 'refused' });
+      await eventually(() => report.mock.calls.length > 0);
+      expect(connection.unwrap().failedSends.problems.at(-1)?.reason).toContain(reason);
+      report.mockRestore();
+    }
   });
-  const lastFailure = () => connection.unwrap().failedSends.problems.at(-1)?.reason ?? '';
 
   it('fails the transaction of a send that nobody awaits', async () => {
     await expect(transaction(() => Promise.resolve(void template.send('users', payload)))).rejects.toThrow(text);

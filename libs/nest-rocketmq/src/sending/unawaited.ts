@@ -1,9 +1,16 @@
 import { isProxy } from 'node:util/types';
 import { isInvalidInput, isSendFailed } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
+import { asError } from '../common/errors.js';
 import { withExcusedRejection } from '../common/excused-rejection.js';
 
-const isReportable = (error: unknown): boolean => isInvalidInput(error) || (isSendFailed(error) && error.results !== undefined);
+/** The errors with which a schema or a codec refuses a payload. */
+const PAYLOAD_ERRORS = ['PayloadInvalidError', 'TypeError'];
+
+const isReportable = (error: unknown): boolean =>
+  isSendFailed(error)
+    ? (error.result ?? error.results) !== undefined
+    : isInvalidInput(error) || PAYLOAD_ERRORS.includes(asError(error).name);
 
 /** Accepts a destination or a transactional message. It may be invalid, which can be the very reason for the refusal. */
 function nameOf(given: unknown): string {
@@ -11,7 +18,7 @@ function nameOf(given: unknown): string {
   return 'destination' in given ? nameOf(given.destination) : String((given as { readonly topic?: unknown }).topic);
 }
 
-/** Logs a refused message or a failed batch that nobody awaits, instead of ending the process with an unhandled rejection. */
+/** Logs a refused message, an unconfirmed one or a failed batch that nobody awaits, instead of ending the process with an unhandled rejection. */
 export function reportedIfUnawaited<T>(sent: Promise<T>, connection: RocketMQConnection, destination: unknown): Promise<T> {
   const report = (error: unknown, isAwaited: boolean | undefined) => {
     if (isAwaited === true || !isReportable(error)) return false;

@@ -50,10 +50,13 @@ function lossInMembers(value: object): Loss | undefined {
     const found = lossIn(object[key], key);
     if (found !== undefined) return within(key, found);
   }
-  return isEmpty ? lostCollection(object) : undefined;
+  return isEmpty ? lostContent(object) : undefined;
 }
 
-function lostCollection({ [Symbol.toStringTag]: type, size }: Inspected): Loss | undefined {
+function lostContent(object: Inspected): Loss | undefined {
+  const { [Symbol.toStringTag]: type, size } = object;
+  if (type === 'Promise') return loss('a promise', 'await it first');
+  if (types.isRegExp(object)) return loss('a RegExp', 'send its source');
   if (type === 'Map' && size !== 0) return loss('a Map', 'convert it with Object.fromEntries()');
   return type === 'Set' && size !== 0 ? loss('a Set', 'convert it to an array') : undefined;
 }

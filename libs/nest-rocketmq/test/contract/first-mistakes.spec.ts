@@ -178,8 +178,6 @@ describe('a return value that looks like a failure', () => {
 describe('a send', () => {
   it.each<[string, unknown]>([
     ['already JSON text', '{"id":1}'],
-    ['type Set', { items: [new Set()] }],
-    ['type Promise', { user: Promise.resolve(1) }],
     ['type Error', { error: new Error('busy') }],
   ])('warns once about a payload that JSON changes (%s)', async (text, payload) => {
     const template = await templateOf();
