@@ -7,8 +7,8 @@ import { RejectException } from '../listener/outcome.js';
 import { contentOf } from './fingerprint.js';
 import type { IdempotencyEntry } from './idempotency-store.js';
 
-/** What JavaScript makes of a missing field or of an object in a text. Random ids can contain `NaN`, so no letter may be next to it. */
-const MISSING_VALUE = /^$|undefined|(?<![a-zA-Z])NaN(?![a-zA-Z])|\bnull\b|\[object \w+\]|Invalid Date/;
+/** What JavaScript makes of a missing field or of an object in a text. Random ids and words can contain `NaN` or `null`, so no letter may be next to them. */
+const MISSING_VALUE = /^$|undefined|(?<![a-zA-Z])(?:NaN|null)(?![a-zA-Z])|\[object \w+\]|Invalid Date/;
 const ID_DIGEST_LENGTH = 4;
 
 export const isSuspectKey = (key: unknown): boolean => typeof key === 'string' && MISSING_VALUE.test(key);
