@@ -5,6 +5,9 @@ import { nearestName } from 'rocketmq-core/internal/base';
 const valueAt = (options: unknown, path: string): unknown =>
   path.split('.').reduce((holder, name): unknown => Reflect.get(Object(holder) as object, name), options);
 
+/** A configuration has an empty text or null for a variable that is not set. */
+const isSet = (value: unknown): boolean => (value ?? '') !== '';
+
 /**
  * Refuses an option that is misspelled or misplaced. The compiler does not report it in the result of a factory, or in values from a configuration
  * file. Such an object may have fields for other code, so a name counts as a mistake only while the option that it resembles is missing.
@@ -21,7 +24,7 @@ export function refuseMistakenOptions(
   const unknown = Object.keys(options).filter((name) => !known.includes(name));
   for (const name of unknown) {
     const right = meant[name] ?? nearestName(name, known);
-    if (right !== undefined && Reflect.get(options, name) !== undefined && valueAt(options, right) === undefined)
+    if (right !== undefined && isSet(Reflect.get(options, name)) && valueAt(options, right) === undefined)
       throw new InvalidInput(name, `${owner} has no option ${name}: use ${right}, or remove it`);
   }
   return unknown;
