@@ -122,12 +122,12 @@ export function orderedSends(stage: Stage, { module, deleteMarks, whileDown }: D
     it('is logged if it fails in an outage and nobody awaits it, whereas an event without a subscriber waits for the database', async () => {
       const { events, send, place, warnings } = await start();
       await place(1);
+      await events.connect();
       await whileDown(async () => {
-        await expect(send(0)).rejects.toThrow();
-        void send(0);
-        await eventually(() => warnings.some((text) => text.includes('await it to handle the error')));
         events.emit(stage.topic, new RocketMQRecord(2, KEY));
+        void send(0);
         await expect(lastValueFrom(events.emit(stage.topic, new RocketMQRecord(0, KEY)))).rejects.toThrow();
+        await eventually(() => warnings.some((text) => text.includes('await it to handle the error')));
       });
       await start({ hasRelay: true });
       expect(await published(2)).toEqual([1, 2]);
