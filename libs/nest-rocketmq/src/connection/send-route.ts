@@ -20,6 +20,12 @@ export interface StoreMessages {
   add(messages: readonly JoinedMessage[]): Promise<SendResult[]>;
 }
 
+/** How long a send may wait for the end of an outage, provided that nobody would see its failure. */
+export interface Patience {
+  readonly waitMs: number;
+  readonly isObserved: () => boolean;
+}
+
 /** Takes sends into an outbox. */
 export interface SendRoute<Sender> {
   /** Stores the messages of a send. It calls `alone` instead if they may leave at once after all. */
@@ -29,7 +35,7 @@ export interface SendRoute<Sender> {
 /** Keeps the sends outside transactions from overtaking the messages in an outbox. Both methods return undefined if a send can leave at once. */
 export interface SendOrder<Sender> {
   /** For a message with a sharding key that the outbox can store. */
-  routeOf(sender: Sender, topic: string, patience: SendOptions['patience']): SendRoute<Sender> | undefined;
+  routeOf(sender: Sender, topic: string, patience: Patience | undefined): SendRoute<Sender> | undefined;
   /** For any other message: resolves when the outbox has sent the earlier ones with its key. @throws SendFailed */
   turnOf(sender: Sender, topic: string, key: string, options: SendOptions): Promise<void> | undefined;
 }

@@ -3,7 +3,7 @@ import { isPromise } from 'rocketmq-core/internal/base';
 import { detached, sleep, SystemClock, within } from 'rocketmq-core/internal/runtime';
 import { DatabaseUnavailableError, isOutage } from '../supervision/driver-errors.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import type { SendOrder, SendRoute } from '../connection/send-route.js';
+import type { Patience, SendOrder, SendRoute } from '../connection/send-route.js';
 import { sendsAtOnce } from '../connection/send-scope.js';
 import type { Destinations } from './destinations.js';
 import type { JoinedSends } from './joined-sends.js';
@@ -52,7 +52,7 @@ export class OrderedSends implements SendOrder<RocketMQConnection> {
 
   constructor(private readonly parts: Parts) {}
 
-  routeOf(sender: RocketMQConnection, topic: string, patience: SendOptions['patience']): SendRoute<RocketMQConnection> | undefined {
+  routeOf(sender: RocketMQConnection, topic: string, patience: Patience | undefined): SendRoute<RocketMQConnection> | undefined {
     const isOrdered = this.isOrdered(sender, topic);
     if (isOrdered === false) return undefined;
     return {
@@ -107,7 +107,7 @@ export class OrderedSends implements SendOrder<RocketMQConnection> {
   }
 
   /** One transaction runs at a time. That keeps the order of the calls, and lets concurrent ones share a commit and a connection. */
-  private async enqueue(messages: readonly OutboxMessage[], patience: SendOptions['patience']): Promise<void> {
+  private async enqueue(messages: readonly OutboxMessage[], patience: Patience | undefined): Promise<void> {
     for (const message of messages) this.parts.assertStorable?.(message);
     const endMs = this.clock.monotonic() + (patience?.waitMs ?? 0);
     const isPatient = () => patience?.isObserved() === false && !this.isStopping && this.clock.monotonic() < endMs;
