@@ -64,11 +64,13 @@ async function buildAndRun({ nest, isMonorepo, hasMismatch }, shell) {
 }
 
 /** Compiles our declarations with the application's TypeScript. Errors in other packages, such as Nest, are not ours to judge. */
-async function checkDeclarations(path, shell) {
+async function checkDeclarations(path, shell, nest) {
   const { exports } = manifest(join(path, 'node_modules/nest-rocketmq'));
   const entries = Object.keys(exports).filter((entry) => !/internal|\.json$/.test(entry));
   writeFileSync(join(path, 'entries.ts'), entries.map((entry) => `import '${posix.join('nest-rocketmq', entry)}';\n`).join(''));
-  const output = await shell('node_modules/.bin/tsc --noEmit --strict --module node16 --target es2021 entries.ts || true');
+  // With `node16`, a CommonJS application could not import Nest 12 itself, which consists of ES modules.
+  const module = nest.startsWith('12.') ? 'nodenext' : 'node16';
+  const output = await shell(`node_modules/.bin/tsc --noEmit --strict --module ${module} --target es2021 entries.ts || true`);
   const errors = output.match(/^(entries\.ts|\S*node_modules\/(nest-rocketmq|rocketmq-\w+)\/dist\/)\S*: error .*/gm) ?? [];
   // Among the separate packages, the gateway is optional.
   assert.deepEqual(
@@ -100,7 +102,7 @@ export async function runApplication(folder, application, { env: common, release
   await install(path, ways[way], env);
   writeSources(path, application);
   await buildAndRun(application, shell);
-  await checkDeclarations(path, shell);
+  await checkDeclarations(path, shell, nest);
   assert.deepEqual(versions(), before, 'the install has changed packages of the application');
   return {
     path,
