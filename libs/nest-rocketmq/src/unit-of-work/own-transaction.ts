@@ -35,6 +35,8 @@ export class OwnTransaction implements OpenTransaction, FollowedTransaction {
   hasKnownEnd = true;
   /** The error with which MySQL has rolled the transaction back. The application may have caught it. */
   conflict: Error | undefined;
+  /** Whether its code has opened a cursor or a stream. Later statements wait until that has been read to its end. */
+  hasStream = false;
   beforeCommit: (() => Promise<unknown>) | undefined;
   onCommitted: (() => void) | undefined;
   /** Resolves when the hooks have run. */

@@ -65,6 +65,10 @@ function noteSavepoints(own: OwnTransaction, statements: readonly Statement[]): 
   return isFound;
 }
 
+function noteStream(own: OwnTransaction, dialect: DatabaseDialect, args: readonly unknown[]): void {
+  own.hasStream ||= dialect === 'mysql' ? typeof args.at(-1) !== 'function' : hasMethods(args[0], 'submit');
+}
+
 /** For a library whose connections cannot be watched: sends a statement of the application's transaction. */
 export async function runStatement<T>(
   own: OwnTransaction | undefined,
@@ -133,6 +137,7 @@ class Lease {
     const hasSavepoint = own !== undefined && noteSavepoints(own, statements);
     this.note(statements, end !== undefined);
     if (own === undefined) return this.inTurn(args, send);
+    noteStream(own, dialect, args);
     if (end === undefined) return this.inTurn(args, send, hasSavepoint ? own.sendsWritten() : undefined);
     // After a deadlock, code may begin again without a ROLLBACK.
     const isCommit = end.kind === 'commit' || (end.kind !== 'rollback' && own.conflict === undefined);

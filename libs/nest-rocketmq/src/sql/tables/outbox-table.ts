@@ -94,7 +94,10 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     return (...call) => {
       const written = last.then(() => write(...call));
       last = written.catch(() => undefined);
-      return written;
+      if (!own.hasStream) return written;
+      // The caller may not read on before its send has resolved, so only the commit waits for the row.
+      void own.keepOpen(written.catch((error: unknown) => own.fail(error)));
+      return Promise.resolve();
     };
   }
 

@@ -411,6 +411,18 @@ export function mysqlStatements(world: World, rival: () => Library): void {
       expect(await written()).toHaveLength(600);
     });
 
+    it('lets code send while it reads a stream in a transaction of the library alone', async () => {
+      const service = await world.start();
+      const ids = numbers(300);
+      await execute(rival(), `INSERT INTO writes VALUES ${ids.map((at) => `('${at}')`).join()}`);
+      await source().transaction(async (manager) => {
+        const rows = (await manager.createQueryBuilder(Write, 'row').select('id').stream()) as AsyncIterable<{ id: string }>;
+        for await (const { id } of rows) await service.template.send(world.topic, Number(id));
+      });
+      await service.outboxSent();
+      expect((await world.published()).sort((a, b) => a - b)).toEqual(ids);
+    });
+
     it('streams the rows that the transaction has written', async () => {
       const { database } = await start();
       const read = async () => (await source().getRepository(Write).createQueryBuilder('row').select('id').stream()).toArray();
