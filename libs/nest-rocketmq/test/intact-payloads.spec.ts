@@ -175,6 +175,9 @@ describe('a value that JSON would lose', () => {
     ['the field sums.1 of the payload is not a finite number', { sums: [null, -Infinity] }],
     ['the field total of the payload is a promise', { total: Promise.resolve('secret') }],
     ['the field pattern of the payload is a RegExp', { pattern: /secret/ }],
+    ['the field query of the payload is an object of the type URLSearchParams', { query: new URLSearchParams('secret=1') }],
+    ['the field file of the payload is an object of the type ArrayBuffer', { file: new ArrayBuffer(1) }],
+    ['the field ids of the payload is an object of the type Set Iterator', { ids: new Set(['secret']).values() }],
     ['the field at of the payload is an invalid Date', { at: new Date(NaN) }],
     ['the field cart.items of the payload is a Set', { cart: { toJSON: () => ({ items: new Set([1]) }) } }],
   ])('is refused by its path: %s', async (start, refused) => {

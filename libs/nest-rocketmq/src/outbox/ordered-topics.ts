@@ -39,6 +39,7 @@ export class OrderedTopics {
   private readonly knownFrom = new Map<string, number>();
   private readonly notices = new Map<string, Promise<void>>();
   private readonly unsaved = new Set<string>();
+  private saving: Promise<void> | undefined;
   private hasLoaded = false;
   private isPolling = false;
   private firstPoll: Promise<void> | undefined;
@@ -73,7 +74,7 @@ export class OrderedTopics {
     const { clock, knownFrom } = this;
     if (!knownFrom.has(topic)) {
       this.note(topic, NOTICE_MS);
-      void this.save(topic);
+      this.saving = Promise.all([this.saving, this.save(topic)]).then(ignore);
     }
     const waitMs = this.parts.isShared ? Number(knownFrom.get(topic)) - clock.monotonic() : 0;
     // Timers of different lengths could fire in another order than that of the calls.
@@ -87,9 +88,9 @@ export class OrderedTopics {
     return this.notices.get(topic);
   }
 
-  stop(): Promise<void> {
+  async stop(): Promise<void> {
     this.stopped.abort();
-    return this.loop.stop();
+    await Promise.all([this.loop.stop(), this.saving, this.firstPoll]);
   }
 
   private note(topic: string, inMs: number): void {

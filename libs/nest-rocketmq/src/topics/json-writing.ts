@@ -58,7 +58,10 @@ function lostContent(object: Inspected): Loss | undefined {
   if (type === 'Promise') return loss('a promise', 'await it first');
   if (types.isRegExp(object)) return loss('a RegExp', 'send its source');
   if (type === 'Map' && size !== 0) return loss('a Map', 'convert it with Object.fromEntries()');
-  return type === 'Set' && size !== 0 ? loss('a Set', 'convert it to an array') : undefined;
+  if (type === 'Set' && size !== 0) return loss('a Set', 'convert it to an array');
+  // Built-in classes such as ArrayBuffer, Headers and the iterators have a tag, and keep their content in no property.
+  const isOpaque = typeof type === 'string' && size !== 0 && !ArrayBuffer.isView(object);
+  return isOpaque ? loss(`an object of the type ${type}`, 'convert it to plain data') : undefined;
 }
 
 function within(key: string | number, found: Loss): Loss {

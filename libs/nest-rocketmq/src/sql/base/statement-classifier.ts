@@ -111,7 +111,7 @@ function parseOne(dialect: DialectName, text: string): Statement {
 }
 
 export function statementsOf(dialect: DialectName, text: string): Statement[] {
-  const starts = [0, ...Array.from(findInCode(dialect, text, ';'), ({ index }) => index)];
+  const starts = text.includes(';') ? [0, ...Array.from(findInCode(dialect, text, ';'), ({ index }) => index)] : [0];
   return starts.map((start, at) => parseOne(dialect, text.slice(start, starts[at + 1]))).filter(({ head }) => head !== '');
 }
 

@@ -14,7 +14,6 @@ import { WITH_ROWS, RELAY_IDLE_SECONDS, type OutboxMessage, type OutboxUpkeep, t
 import { appendRows, sendWriter } from './outbox-writer.js';
 import type { BatchStore, RowsLease } from '../../outbox/relay-store.js';
 import type { Append } from '../../outbox/joined-sends.js';
-import { causeText } from '../../supervision/driver-errors.js';
 import type { OwnTransaction } from '../../unit-of-work/own-transaction.js';
 import { onAnyConnection } from '../runner/spare-connection.js';
 import type { SentTable } from './sent-table.js';
@@ -24,7 +23,7 @@ import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
 const BATCH_MS = (RELAY_IDLE_SECONDS * 1000) / 4;
 
 /** After an error, PostgreSQL refuses every statement until the transaction or a savepoint is rolled back. Prisma has the code only in its message. */
-const isAborted = (error: unknown) => (Object(error) as { code?: unknown }).code === '25P02' || causeText(error).includes('25P02');
+const isAborted = (error: unknown) => (Object(error) as { code?: unknown }).code === '25P02' || String(error).includes('25P02');
 
 /** The outbox on a DatabaseAdapter. Each batch of the relay is one transaction, which needs no session and so works with every ORM and pooler. */
 export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore {

@@ -144,6 +144,8 @@ export function keyRaces(world: World): void {
     await database.sendInTransaction({ destination: world.topic, payload: 1 }, (tx) =>
       outbox.add(tx, world.topic, 2, { shardingKey: 'k' }),
     );
+    // The topic of a sharding key is marked in the background.
+    await eventually(async () => (await world.count(`rocketmq_transactions WHERE id LIKE 'ordered%'`)) === 1);
     const tables = ['rocketmq_idempotency', 'rocketmq_transactions', ...(world.dialect === 'mysql' ? ['rocketmq_outbox_locks'] : [])];
     await world.execute(...tables.map((name) => `UPDATE ${name} SET expires_at = '2000-01-01'`));
     await world.testing.advance(5 * 60_000);

@@ -75,14 +75,14 @@ const FOR_EACH_LIBRARY: readonly Case[] = [
     }),
   ],
   [
-    'sends inside its own transaction',
+    'sends before the commit of its own transaction',
     'act#1:fails-at-end',
     '  send to deposits\n  COMMIT  <- fails',
     (isCorrect) => ({
-      act: ({ transaction, send }) =>
+      act: ({ database, transaction, send }) =>
         transaction(async (run) => {
           await book(run, 10);
-          await send('deposits', 10);
+          await database.outside(() => send('deposits', 10));
         }),
       deposit: async (tools, amount) => {
         if (isCorrect && (await countEntries(tools.run)) === 0) throw new Error('the entry has not been committed');
@@ -305,6 +305,13 @@ export function describeRehearsals(dialect: DatabaseDialect, start: () => Promis
         expect((await rehearseCode(library, code(true), { only })).runs).toEqual([only]);
       },
     );
+
+    it('passes code whose send follows its own transaction', async () => {
+      const act: Code['act'] = ({ transaction, send }) =>
+        transaction(async (run) => void (await book(run, 10), await send('deposits', 10)));
+      const { runs } = await rehearseCode(library, { act, deposit: increment }, { skip: ({ fault }) => fault !== 'redelivered' });
+      expect(runs).toEqual(['Wallets.deposit#1:redelivered']);
+    });
 
     if (isThorough) describeJudgements(() => library);
   });
