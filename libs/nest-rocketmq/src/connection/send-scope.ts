@@ -29,12 +29,14 @@ export interface FollowedTransaction {
 
 /** Marks the code in `database.outside`. */
 const OUTSIDE = 'outside';
+/** Marks the interceptors of a send, for which its transaction waits. */
+const SENDING = 'sending';
 
-type Entry = ManagedScope | OwnScope | typeof OUTSIDE;
+type Entry = ManagedScope | OwnScope | typeof OUTSIDE | typeof SENDING;
 
 const scope = () => sharedStorage<readonly Entry[]>('send');
 
-const isOwn = (entry: Entry): entry is OwnScope => entry !== OUTSIDE && 'isOver' in entry;
+const isOwn = (entry: Entry): entry is OwnScope => typeof entry === 'object' && 'isOver' in entry;
 
 /** Transactions that have ended are dropped, because a loop would otherwise collect one in each round. */
 function withEntry(entry: Entry): readonly Entry[] {
@@ -68,12 +70,16 @@ export const sendingAtOnce = <T>(work: () => T): T => outsideOwn(() => inSendSco
 
 export const sendsAtOnce = (): boolean => scope().getStore()?.includes(OUTSIDE) === true;
 
+export const asSend = <T>(work: () => T): T => inSendScope(SENDING, work);
+
+export const isInSend = (): boolean => scope().getStore()?.includes(SENDING) === true;
+
 /** The innermost scope that a send of the calling code must join, if there is one. */
 export function scopeOfSend(): SendScope | undefined {
   const entries = scope().getStore();
   if (entries === undefined) return undefined;
   for (const entry of entries) {
-    if (entry === OUTSIDE) continue;
+    if (typeof entry === 'string') continue;
     const found = isOwn(entry) ? entry.find()?.sends() : entry.takesSends() ? entry : undefined;
     if (found !== undefined) return found;
   }

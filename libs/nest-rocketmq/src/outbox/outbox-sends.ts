@@ -1,5 +1,5 @@
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import { scopeOfSend, type SendScope } from '../connection/send-scope.js';
+import { asSend, scopeOfSend, type SendScope } from '../connection/send-scope.js';
 import { clientLogger } from '../telemetry/core-logger.js';
 import type { OwnTransaction } from '../unit-of-work/own-transaction.js';
 import type { UnitOfWork } from '../unit-of-work/unit-of-work.js';
@@ -76,7 +76,8 @@ export class OutboxSends {
       this.parts.store.onCommit?.();
       this.missingRelay?.noteCommit();
     };
-    return this.joined.following(own, (...call) => ((own.onCommitted = onCommitted), append(...call)));
+    const scope = this.joined.following(own, (...call) => ((own.onCommitted = onCommitted), append(...call)));
+    return { ...scope, join: (sender, joined, alone) => scope.join(sender, (store) => asSend(() => joined(store)), alone) };
   }
 
   /** The relay and the other tasks run from the successful check of the stores until the shutdown. */

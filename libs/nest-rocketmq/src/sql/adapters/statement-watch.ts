@@ -1,5 +1,6 @@
 // Every statement that begins or ends one of the application's own transactions or savepoints passes through a connection of `pg` or `mysql2`,
 // whether a library or the application has written it. So that is where it waits for the transaction's sends, and where its result is learned.
+import { isInSend } from '../../connection/send-scope.js';
 import type { OwnConnection, OwnTransaction } from '../../unit-of-work/own-transaction.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { DatabaseDialect } from '../base/database-adapter.js';
@@ -173,7 +174,8 @@ class Lease {
   }
 
   private inTurn(args: readonly unknown[], send: Send, wait?: Promise<unknown>): unknown {
-    if (wait === undefined && this.queue === undefined) return send(args);
+    // The queue may be waiting for the very send whose interceptor runs this statement.
+    if (wait === undefined && (this.queue === undefined || isInSend())) return send(args);
     const turn = Promise.all([this.queue, wait]);
     const result = later(turn, args, () => send(args));
     this.holdUntil(turn);

@@ -3,6 +3,7 @@ import type { DataSource, EntitySubscriberInterface } from 'typeorm';
 import { seedsOf } from '../../../../rocketmq-core/test/kit/seeds.js';
 import { SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { ownScopes } from '../../../src/connection/send-scope.js';
+import type { SendInterceptor } from '../../../src/index.js';
 import { ownTransactions } from '../../backend/own-transactions.suite.js';
 import { signal } from '../../listening.js';
 import { Write } from '../database/libraries.js';
@@ -240,6 +241,19 @@ export function sendsOnConnections(world: World): void {
     };
     const beside = () => used.fired.then(() => send(1)).then(() => sent.fire());
     await world.library.ordinary.session(async (run) => void (await Promise.all([save(run), send(1), beside()])));
+    expect(await world.published()).toEqual([1, 1]);
+  });
+
+  it('commits when the interceptor of a send that nobody awaits reads through the same connection', async () => {
+    let read = (): PromiseLike<unknown> => Promise.resolve();
+    const intercept: SendInterceptor = async (_, next) => (await read(), await read(), next());
+    const service = await world.start({ rocketmq: { sendInterceptors: [intercept] } });
+    await world.library.ordinary.session(async (run) => {
+      read = () => run('SELECT 1');
+      for (const text of ['BEGIN', 'SELECT 1']) await run(text);
+      for (const text of ['SAVEPOINT s', 'COMMIT']) await Promise.all([service.template.send(world.topic, 1), run(text)]);
+    });
+    await service.outboxSent();
     expect(await world.published()).toEqual([1, 1]);
   });
 
