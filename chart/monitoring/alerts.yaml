@@ -193,6 +193,14 @@ groups:
           summary: The group {{ $labels.consumer_group }} has new dead letters.
           action: Check the failure reasons in the console, fix the cause, and resend the dead letters.
           runbook_url: docs/alerts.md#a-group-has-dead-letters
+      - alert: RocketMQTransactionUndecided
+        # The broker counts only those that have been undecided for ten minutes.
+        expr: sum by (job, topic, producer_group) (rocketmq_undecided_transactions) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Transactions of the producer group {{ $labels.producer_group }} on the topic {{ $labels.topic }} have been undecided for ten minutes.
+          action: Start a producer of this group, or look in its log for the reason why its transaction check fails.
+          runbook_url: docs/alerts.md#a-transaction-is-undecided
       - alert: RocketMQTransactionAbandoned
         # As with dead letters, the first one creates the series.
         expr: |

@@ -156,6 +156,7 @@ describe('rocketmq-broker', () => {
       ['rocketmq_storage_writable', ofStore],
       ['rocketmq_storage_suspect', ofStore],
       ['rocketmq_abandoned_transactions_total', apacheMetrics.get('rocketmq_rollback_messages_total')],
+      ['rocketmq_undecided_transactions', { type: 'gauge', labels: ['cluster', 'node_id', 'node_type'] }],
       ['rocketmq_thread_pauses_total', ofThread],
       ['rocketmq_thread_pause_seconds_total', ofThread],
       ['rocketmq_log_lost_lines_total', { type: 'counter', labels: [] }],

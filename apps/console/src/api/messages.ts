@@ -155,7 +155,7 @@ export interface FailingGroup {
 /** The groups with retries or pending dead letters: ordered ones first, then those with the most. */
 export interface FailureList extends PartialResult {
   readonly groups: readonly FailingGroup[];
-  /** Missing if no consumer reports a problem, and no transaction is abandoned. */
+  /** Missing if no consumer reports a problem, and no transaction is overdue or abandoned. */
   readonly reported?: readonly ReportedProblem[];
   /** Whether more retries may wait than were counted. */
   readonly truncated: boolean;

@@ -50,7 +50,7 @@ export class ForeignChecks {
     if (!this.hasWarned)
       new Logger('TransactionSender').warn(
         `the broker checked transaction ${messageId} on topic ${topic}, which ${this.checker} does not recognize as its own, so it responded with unknown. ` +
-          `If another service also uses the producer group ${properties.get('PGROUP') ?? ''}, give each service its own producer.group, because the broker stops checking after transactionCheckMax such responses`,
+          `If another service also uses the producer group ${properties.get('PGROUP') ?? ''}, give each service its own producer.group, because such responses delay the decision and use up the broker's checks`,
       );
     this.hasWarned = true;
     return 'unknown';

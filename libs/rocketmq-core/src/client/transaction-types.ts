@@ -20,7 +20,7 @@ export interface TransactionListener<A = unknown> {
   /**
    * Finds out how a transaction ended. The broker asks when it did not get the result, when the result was `unknown`, or when the process that ran
    * the transaction is gone. A process may have died before its local transaction began: then the result is `rollback`. An exception counts as
-   * `unknown`. The broker asks at most `transactionCheckMax` times.
+   * `unknown`. The broker asks for three days, or `transactionCheckMax` times if that is set.
    */
   checkLocalTransaction(message: ReceivedMessage): TransactionState | Promise<TransactionState>;
 }

@@ -69,6 +69,7 @@ const deployment: Scene = {
 const DAY = 86_400;
 const epoch = 'rocketmq_controller_master_epoch';
 const deadLetters = 'rocketmq_send_to_dlq_messages_total{is_system="false"}';
+const undecided = 'rocketmq_undecided_transactions{topic="refunds",producer_group="shop"}';
 const abandoned = 'rocketmq_abandoned_transactions_total{topic="refunds"}';
 const cases: Readonly<Record<string, Cases>> = {
   RocketMQServerDown: lasting('up{job="shop/mq-rocketmq"}', 1, 0, { 'up{job="postgres"}': '0x30' }),
@@ -118,6 +119,11 @@ const cases: Readonly<Record<string, Cases>> = {
     fires: [{ [deadLetters]: '4x27 5x2' }, { [deadLetters]: '_x28 1x2' }],
     // Old letters, a failed scrape, and the sample of a broker without any letters.
     silent: [{ [deadLetters]: '4x30' }, { [deadLetters]: '4x19 stale 4x9' }, { rocketmq_send_to_dlq_messages_total: '_x28 0x2' }],
+  },
+  RocketMQTransactionUndecided: {
+    fires: [{ [undecided]: '_x28 1x2' }],
+    // Transactions that a check has decided, and the sample of a broker without any.
+    silent: [{ [undecided]: '1x19 stale' }, { rocketmq_undecided_transactions: '0x30' }],
   },
   RocketMQTransactionAbandoned: {
     fires: [{ [abandoned]: '4x27 5x2' }, { [abandoned]: '_x28 1x2' }],

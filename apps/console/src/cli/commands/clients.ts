@@ -2,6 +2,7 @@ import type { ConsumerConnection, ConsumerRunningInfo } from 'rocketmq-core/clie
 import { isDlqTopic, versionName } from 'rocketmq-core/internal/protocol';
 import { abandonedTransactions } from '../../server/routes/abandoned-transactions.js';
 import { problemsOfMember } from '../../server/routes/reported-problems.js';
+import { undecidedTransactions } from '../../server/routes/undecided-transactions.js';
 import { defineCommand, optional, required, unsupported, type ValuesOf } from '../definition/command.js';
 import { NotFound } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
@@ -120,18 +121,20 @@ async function problemRows(session: Session, group: string) {
 const problems = defineCommand({
   name: 'problems',
   summary:
-    'List brokers that refuse messages, the problems that running applications report through their consumers, expired backlogs, abandoned transactions, and incomplete or waiting replicas',
+    'List brokers that refuse messages, the problems that running applications report through their consumers, expired backlogs, undecided and abandoned transactions, and incomplete or waiting replicas',
   options: { consumerGroup: optional('g', name, 'ask only the consumers of this group') },
   async run({ consumerGroup }, session) {
     const { catalog } = session.admin;
     const all = async () => session.itemsOf(await catalog.groups()).flatMap(({ group, isSystem }) => (isSystem ? [] : [group]));
     const groups = consumerGroup === undefined ? await all() : [consumerGroup];
     const rows = await session.each('groups', groups, (group) => problemRows(session, group));
+    const undecided = consumerGroup === undefined ? session.itemsOf(await undecidedTransactions(session.admin)) : [];
     const abandoned = consumerGroup === undefined ? session.itemsOf(await abandonedTransactions(session.admin)) : [];
     // Each consumer of a process reports the problems that concern the whole application.
     return [
       ...(consumerGroup === undefined ? await refusingBrokers(session) : []),
       ...new Map(rows.flat().map((row) => [JSON.stringify(row), row])).values(),
+      ...undecided,
       ...abandoned.map(({ kind, text }) => ({ kind, text })),
       ...(await expiredBacklogs(session, consumerGroup)),
       ...(consumerGroup === undefined ? [...(await incompleteReplicas(session)), ...(await waitingSlaves(session))] : []),

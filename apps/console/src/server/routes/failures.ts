@@ -9,6 +9,7 @@ import { liveFirst } from './group-survey.js';
 import type { Handlers } from './handlers.js';
 import { merged } from './reported-problems.js';
 import { currentRetries } from './retries.js';
+import { undecidedTransactions } from './undecided-transactions.js';
 
 const ROWS_MAX = 500;
 /** As many as the overview shows. */
@@ -29,13 +30,19 @@ function newestReason({ cache, client }: ClusterView, group: string): Promise<st
 /** The brokers that do not respond are already named by the scan of retries. */
 async function transactionProblems({ admin, cache }: ClusterView) {
   const load = () => abandonedTransactions(admin);
-  const { items, notices } = await cache.read('abandoned transactions', load, ({ scanned }) => ttlBySize(scanned, TTL_MS_PER_TRANSACTION));
-  return { items: items.map((problem) => ({ ...problem, clientIds: [] })), notices };
+  const results = await Promise.all([
+    cache.read('undecided transactions', () => undecidedTransactions(admin)),
+    cache.read('abandoned transactions', load, ({ scanned }) => ttlBySize(scanned, TTL_MS_PER_TRANSACTION)),
+  ]);
+  return {
+    items: results.flatMap(({ items }) => items).map((problem) => ({ ...problem, clientIds: [] })),
+    notices: results.flatMap(({ notices }) => notices),
+  };
 }
 
 export const failureHandlers = {
   async 'GET failures'(_, view) {
-    const [retries, letters, reported, abandoned] = await Promise.all([
+    const [retries, letters, reported, transactions] = await Promise.all([
       currentRetries(view),
       letterCounts(view),
       consumerFailures(view),
@@ -65,9 +72,9 @@ export const failureHandlers = {
     };
     return {
       groups: await Promise.all((await liveFirst(view, failing, EXPLAINED_GROUPS_MAX)).map(explained)),
-      reported: merged([...reported.values()].flatMap(({ problems }) => problems).concat(abandoned.items)),
+      reported: merged([...reported.values()].flatMap(({ problems }) => problems).concat(transactions.items)),
       truncated: retries.truncated,
-      problems: [...retries.problems, ...problemsOf(letters), ...noticedProblems(abandoned), ...retriesCut(retries.truncated)],
+      problems: [...retries.problems, ...problemsOf(letters), ...noticedProblems(transactions), ...retriesCut(retries.truncated)],
     };
   },
 

@@ -33,7 +33,7 @@ function Entry({ problem, children }: { problem: ReportedProblem; children: Reac
             {t.reported.reportedBy}: {reportingGroups.join(', ')} ({t.reported.processes(clientIds.length)})
           </span>
         )}
-        {kind === 'abandoned-transaction' && <a href={href('waiting')}>{t.waiting.transactions}</a>}
+        {(kind === 'undecided-transaction' || kind === 'abandoned-transaction') && <a href={href('waiting')}>{t.waiting.transactions}</a>}
         {messageId && <a href={href('messages', { find: messageId })}>{t.reported.find}</a>}
         {children}
       </div>

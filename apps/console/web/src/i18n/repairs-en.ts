@@ -35,6 +35,7 @@ export const repairs = {
       blocked: 'An ordered key is blocked',
       retrying: 'A message keeps failing',
       'no-effect': 'Messages were passed without effect',
+      'undecided-transaction': 'A transaction is still undecided',
       'abandoned-transaction': 'A transaction was abandoned',
       database: 'The database is unavailable or busy',
       'outbox-failed': 'Outbox messages were rejected',

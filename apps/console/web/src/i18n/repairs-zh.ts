@@ -35,6 +35,7 @@ export const repairs = {
       blocked: '顺序消息被阻塞',
       retrying: '消息反复消费失败',
       'no-effect': '消息已被越过，但没有生效',
+      'undecided-transaction': '事务仍未决',
       'abandoned-transaction': '事务已被放弃',
       database: '数据库不可用或繁忙',
       'outbox-failed': '本地消息表中的消息被拒绝',

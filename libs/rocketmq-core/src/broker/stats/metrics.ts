@@ -5,6 +5,7 @@ import type { StoreFigures } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { Member, ProducerTable } from '../clients/producer-table.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
+import type { UndecidedTransactions } from '../transactions/undecided-tally.js';
 import type { GroupLag } from './group-lags.js';
 import type { ReplicationStatus } from './replication-status.js';
 import type { StatsTable } from './stats-table.js';
@@ -61,6 +62,7 @@ export interface MetricsSource {
     /** Transactions that ended since the start, by topic. */
     readonly ends: Readonly<Record<'commit' | 'rollback' | 'abandoned', ReadonlyMap<string, number>>>;
   };
+  readonly undecidedTransactions: readonly UndecidedTransactions[];
   readonly clock: Pick<Clock, 'now' | 'nextTurn'>;
   /** Bytes in use on the file system of the store. */
   readonly diskUsed: number;
@@ -131,15 +133,7 @@ function metricDrafts(source: MetricsSource, lags: LagDrafts) {
     ),
     metric('consumer_ready_messages', 'gauge', 'Messages that are waiting to be pulled by a group.', lags.ready),
     metric('consumer_queueing_latency_milliseconds', 'gauge', 'Age of the oldest message that a group has not pulled.', lags.queueing),
-    metric('half_messages', 'gauge', 'Transactions that have not been committed or rolled back yet.', openDrafts(source)),
-    metric('commit_messages_total', 'counter', 'Transactions committed.', byTopic(source.transactions.ends.commit)),
-    metric('rollback_messages_total', 'counter', 'Transactions rolled back.', byTopic(source.transactions.ends.rollback)),
-    metric(
-      'abandoned_transactions_total',
-      'counter',
-      'Transactions abandoned after their last check.',
-      byTopic(source.transactions.ends.abandoned),
-    ),
+    ...transactionMetrics(source).map((row) => metric(...row)),
     ...popMetrics(source).map(([name, type, help, value]) => metric(`pop_${name}`, type, help, [[{}, value]])),
     // Apache has no such metric and counts these messages as stored. It therefore appears only when it is not zero.
     ...(unknown.length === 0
@@ -286,8 +280,16 @@ function unknownDrafts({ stats, isSystem }: MetricsSource): Draft[] {
 const byTopic = (counts: Iterable<readonly [topic: string, count: number]>): Draft[] =>
   Array.from(counts, ([topic, count]): Draft => [{ topic }, count]);
 
-function openDrafts({ transactions }: MetricsSource): Draft[] {
-  return byTopic([...transactions.snapshot().counts].map(([topic, { count }]) => [topic, count] as const));
+function transactionMetrics({ transactions, undecidedTransactions }: MetricsSource): [string, 'gauge' | 'counter', string, Draft[]][] {
+  const open = byTopic([...transactions.snapshot().counts].map(([topic, { count }]) => [topic, count] as const));
+  const undecided = undecidedTransactions.map(({ topic, group, count }): Draft => [{ topic, producer_group: group }, count]);
+  return [
+    ['half_messages', 'gauge', 'Transactions that have not been committed or rolled back yet.', open],
+    ['commit_messages_total', 'counter', 'Transactions committed.', byTopic(transactions.ends.commit)],
+    ['rollback_messages_total', 'counter', 'Transactions rolled back.', byTopic(transactions.ends.rollback)],
+    ['undecided_transactions', 'gauge', 'Transactions that are still undecided ten minutes after their first check was due.', undecided],
+    ['abandoned_transactions_total', 'counter', 'Transactions abandoned after their last check.', byTopic(transactions.ends.abandoned)],
+  ];
 }
 
 function* outDrafts({ stats, isSystem }: MetricsSource, figure: 'messages' | 'bytes'): Iterable<Draft> {

@@ -11,6 +11,7 @@ export interface RuntimeInfoSource {
   /** Delay levels and timer; clusterList requires the keys of the timer. */
   readonly delayRows: readonly (readonly [name: string, value: string])[];
   readonly expiredBacklogs: readonly object[];
+  readonly undecidedTransactions: readonly object[];
   readonly figures: StoreFigures;
   /** When the oldest message was stored, ms since the epoch; -1 without any. */
   readonly logStartMs: number;
@@ -36,6 +37,7 @@ const DAY_MS = 86_400_000;
 
 /** The format of Java's `String.valueOf(double)` for ordinary values. */
 const decimal = (value: number) => (Number.isInteger(value) ? `${value}.0` : String(value));
+const listRow = (name: string, list: readonly object[]) => (list.length > 0 ? [[name, JSON.stringify(list)] as const] : []);
 const tenSixtySixHundred = (rate: (seconds: number) => number) => [10, 60, 600].map((seconds) => decimal(rate(seconds))).join(' ');
 const rateText = (window: RateWindow) => tenSixtySixHundred((seconds) => window.perSecond(seconds));
 
@@ -143,6 +145,7 @@ export function runtimeInfo(source: RuntimeInfoSource): Map<string, string> {
     ['machineTimestamp', String(source.nowMs + source.clockSkewMs)],
     ...(source.refusal === undefined ? [] : [['messageRefusal', source.refusal] as const]),
     ...(source.waitingForName === undefined ? [] : [['waitingForName', source.waitingForName] as const]),
-    ...(source.expiredBacklogs.length > 0 ? [['expiredBacklogs', JSON.stringify(source.expiredBacklogs)] as const] : []),
+    ...listRow('expiredBacklogs', source.expiredBacklogs),
+    ...listRow('undecidedTransactions', source.undecidedTransactions),
   ]);
 }

@@ -21,6 +21,8 @@ const OWN_PROPERTIES_SIZE = 128;
 const HALF_PROPERTIES_SIZE_MAX = PROPERTIES_SIZE_MAX - OWN_PROPERTIES_SIZE;
 /** When a broker first stored the half message. Only its copies have this property. */
 const FIRST_STORE_TIME = 'TRAN_FIRST_STORE_TIME';
+/** When the producer was last asked. Only a copy that was written between two checks has this property. */
+const LAST_CHECK_TIME = 'TRAN_CHECK_TIME';
 const NUMBER = /^-?\d{1,15}$/;
 const SECOND_MS = 1000;
 
@@ -64,6 +66,7 @@ export function committedOf(half: MessageExt, target: HalfTarget): MessageDraft 
   properties.delete(PropertyName.REAL_TOPIC);
   properties.delete(PropertyName.REAL_QID);
   properties.delete(FIRST_STORE_TIME);
+  properties.delete(LAST_CHECK_TIME);
   return draftOf(half, {
     topic: target.topic,
     queueId: target.queueId,
@@ -79,6 +82,9 @@ export function committedOf(half: MessageExt, target: HalfTarget): MessageDraft 
  */
 export function renewedOf(half: MessageExt, changes: ReadonlyMap<string, string>): MessageDraft {
   const properties = new Map([...half.properties, ...changes, [FIRST_STORE_TIME, String(beginOf(half))]]);
+  // A copy without a check must not begin the pause again, or a busy broker would never ask.
+  if (changes.has(PropertyName.TRANSACTION_CHECK_TIMES)) properties.delete(LAST_CHECK_TIME);
+  else if (checkTimesOf(half) > 0) properties.set(LAST_CHECK_TIME, String(lastCheckOf(half)));
   return draftOf(half, { topic: TRANS_HALF_TOPIC, queueId: HALF_QUEUE, properties, waitForStore: true });
 }
 
@@ -101,8 +107,14 @@ export function checkTimesOf({ properties }: MessageExt): number {
 }
 
 /** When the transaction began, by the broker's clock. Java uses the birth time, which comes from the producer's clock. */
-export function beginOf({ properties, storeTimestamp }: MessageExt): number {
-  const text = properties.get(FIRST_STORE_TIME) ?? '';
+export const beginOf = (half: MessageExt): number => earlierTimeOf(half, FIRST_STORE_TIME);
+
+/** When the broker last asked the producer, if it has done so. */
+export const lastCheckOf = (half: MessageExt): number => earlierTimeOf(half, LAST_CHECK_TIME);
+
+/** The time in a property, or the store time if that is earlier, as it is after the clock was set back. */
+function earlierTimeOf({ properties, storeTimestamp }: MessageExt, name: string): number {
+  const text = properties.get(name) ?? '';
   return NUMBER.test(text) ? Math.min(Number(text), storeTimestamp) : storeTimestamp;
 }
 

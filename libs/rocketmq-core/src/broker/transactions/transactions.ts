@@ -23,6 +23,7 @@ import { HalfTable } from './half-table.js';
 import { OpBatchLoop } from './op-batch-loop.js';
 import { type Ops, readOps } from './op-message.js';
 import { TransactionCountTable } from './transaction-count-table.js';
+import type { UndecidedTransactions } from './undecided-tally.js';
 
 export interface TransactionsOptions {
   readonly config: BrokerConfig;
@@ -96,6 +97,10 @@ export class Transactions implements SystemReader {
       logger,
       periodMs: config.transactionMetricFlushInterval,
     });
+  }
+
+  get undecided(): readonly UndecidedTransactions[] {
+    return this.check.undecided;
   }
 
   start(): void {

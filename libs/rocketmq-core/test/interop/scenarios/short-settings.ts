@@ -29,7 +29,7 @@ export const brokerSettings: JavaConf = hasShortTimes
       flushConsumerOffsetInterval: 1000,
       flushDelayOffsetInterval: 1000,
     }
-  : switches;
+  : { ...switches, transactionCheckMax };
 
 /**
  * Two threads of Java's client can each open a connection (NettyRemotingClient.createChannelAsync), of which one stays open and silent. Apache's
