@@ -6,6 +6,8 @@ export interface PendingCall {
   readonly opaque: number;
   /** Monotonic time. */
   readonly deadlineMs: number;
+  /** Called at the deadline. @returns whether the call has set itself a later one */
+  goesOn?(nowMs: number): boolean;
   answered(frame: Frame): void;
   /** `expired`: the deadline has passed without a response. */
   failed(why: 'expired' | 'closed'): void;
@@ -62,7 +64,7 @@ export class PendingTable {
     const due: PendingCall[] = [];
     for (const call of this.slots) {
       if (call === undefined) continue;
-      if (call.deadlineMs > nowMs) {
+      if (call.deadlineMs > nowMs || call.goesOn?.(nowMs) === true) {
         earliest = Math.min(earliest, call.deadlineMs);
         continue;
       }

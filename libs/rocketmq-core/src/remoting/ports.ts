@@ -47,6 +47,13 @@ export interface CallOptions {
   readonly signal?: AbortSignal;
   /** Fails with `overload` at once when the output is over its limit. Default: waits for room. A `Peer` never waits. */
   readonly failWhenFull?: boolean;
+  /**
+   * Sends a request that the peer answers at once. It is called while the call waits on a quiet connection, so that a peer that is slow with this
+   * call does not pass for a dead one and lose its connection. @internal
+   */
+  readonly probe?: ((peer: Peer) => void) | undefined;
+  /** With `probe`: a longer time limit, which applies for as long as the peer shows that it is alive. @internal */
+  readonly aliveTimeoutMs?: number | undefined;
 }
 
 /** The other end of one connection. Both ends may send requests. */

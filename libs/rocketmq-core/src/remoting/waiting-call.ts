@@ -3,7 +3,7 @@ import type { Command, Frame } from '../protocol/index.js';
 import { answerOf } from './calls.js';
 import type { OutgoingCall } from './hooks.js';
 import type { PendingCall } from './pending-table.js';
-import type { Answer } from './ports.js';
+import type { Answer, CallOptions } from './ports.js';
 
 /** The part of a connection that a waiting call uses. */
 export interface CallOwner {
@@ -11,9 +11,16 @@ export interface CallOwner {
   /** Reason and text of the error for calls that a closed connection leaves without an answer. */
   loss(): { readonly reason: OperationReason; readonly text: string };
   withdraw(opaque: number): void;
+  /** Monotonic time of the last bytes from the peer. */
+  lastReceivedMs(): number;
+  /** Has the peer probed, unless it was heard or probed after `sinceMs`. */
+  probeIfQuiet(sinceMs: number, probe: NonNullable<CallOptions['probe']>): void;
   /** Reports the end of a call to the hooks. @param code of the answer, undefined without one */
   finished(call: OutgoingCall, code: number | undefined, startedMs: number): void;
 }
+
+/** A call with a probe looks at its connection this often. */
+const LOOK_MS = 1000;
 
 export interface WaitingCallParts<C extends Command> {
   readonly owner: CallOwner;
@@ -21,8 +28,7 @@ export interface WaitingCallParts<C extends Command> {
   readonly opaque: number;
   /** Monotonic time. */
   readonly startedMs: number;
-  readonly timeoutMs: number;
-  readonly signal: AbortSignal | undefined;
+  readonly options: CallOptions;
   /** Defined when hooks observe the call. */
   readonly call: OutgoingCall | undefined;
   readonly resolve: (answer: Answer<C>) => void;
@@ -36,24 +42,30 @@ export interface WaitingCallParts<C extends Command> {
  */
 export class WaitingCall<C extends Command> implements PendingCall {
   readonly opaque: number;
-  readonly deadlineMs: number;
+  /** With a probe, the time of the next look at the connection. */
+  deadlineMs: number;
   private readonly owner: CallOwner;
   private readonly command: C;
   private readonly startedMs: number;
-  private readonly timeoutMs: number;
+  private timeoutMs: number;
+  private readonly aliveTimeoutMs: number;
+  private readonly probe: CallOptions['probe'];
   private readonly signal: AbortSignal | undefined;
   private readonly call: OutgoingCall | undefined;
   private readonly resolve: (answer: Answer<C>) => void;
   private readonly reject: (error: OperationFailed) => void;
   private readonly onAbort: (() => void) | undefined;
 
-  constructor({ owner, command, opaque, startedMs, timeoutMs, signal, call, resolve, reject }: WaitingCallParts<C>) {
+  constructor({ owner, command, opaque, startedMs, options, call, resolve, reject }: WaitingCallParts<C>) {
+    const { timeoutMs, signal, probe, aliveTimeoutMs = timeoutMs } = options;
     this.opaque = opaque;
-    this.deadlineMs = startedMs + timeoutMs;
+    this.deadlineMs = startedMs + (probe === undefined ? timeoutMs : Math.min(LOOK_MS, timeoutMs));
     this.owner = owner;
     this.command = command;
     this.startedMs = startedMs;
     this.timeoutMs = timeoutMs;
+    this.aliveTimeoutMs = aliveTimeoutMs;
+    this.probe = probe;
     this.signal = signal;
     this.call = call;
     this.resolve = resolve;
@@ -63,6 +75,19 @@ export class WaitingCall<C extends Command> implements PendingCall {
     // full garbage collection. Node makes such a function for a listener with `handleEvent`.
     this.onAbort = this.aborted.bind(this);
     signal.addEventListener('abort', this.onAbort, { once: true });
+  }
+
+  goesOn(nowMs: number): boolean {
+    const { owner, probe, startedMs } = this;
+    if (probe === undefined) return false;
+    // A peer that is alive has answered the probe of the previous look, or has sent something else since shortly before it.
+    if (nowMs >= startedMs + this.timeoutMs && owner.lastReceivedMs() > Math.max(startedMs, nowMs - 2 * LOOK_MS))
+      this.timeoutMs = Math.max(this.timeoutMs, Math.min(nowMs - startedMs + LOOK_MS, this.aliveTimeoutMs));
+    const endMs = startedMs + this.timeoutMs;
+    if (nowMs >= endMs) return false;
+    this.deadlineMs = Math.min(nowMs + LOOK_MS, endMs);
+    owner.probeIfQuiet(nowMs - LOOK_MS / 2, probe);
+    return true;
   }
 
   answered(frame: Frame): void {
