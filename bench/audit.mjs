@@ -98,7 +98,7 @@ const namesrvPort = await freePorts(5);
 const brokerPort = namesrvPort + 3;
 const brokerAddress = `127.0.0.1:${brokerPort}`;
 const servers = `import { EmbeddedRocketMQ } from 'nest-rocketmq/embedded';
-  await EmbeddedRocketMQ.start(${JSON.stringify({ dataDir, namesrvPort, brokerPort })});`;
+  await EmbeddedRocketMQ.start(${JSON.stringify({ dataDir, namesrvPort, brokerPort, broker: { flushDiskType: 'ASYNC_FLUSH' } })});`;
 const broker = launch('broker', process.execPath, ['--input-type=module', '--eval', servers], { cwd: import.meta.dirname });
 const server = await startDatabase('postgres');
 const pool = new pg.Pool({ connectionString: server.url });
@@ -118,7 +118,7 @@ try {
   ]);
   const report = [
     '# Audit',
-    `${hardware()}, load average ${loadavg()[0].toFixed(0)}. An audit of messages of 500 bytes, with custom keys in PostgreSQL; one run. ` +
+    `${hardware('ASYNC_FLUSH')}, load average ${loadavg()[0].toFixed(0)}. An audit of messages of 500 bytes, with custom keys in PostgreSQL; one run. ` +
       'All figures are those of the application, which has sent the messages before, so V8 has already enlarged its young generation. ' +
       'The longest pause is CPU time of the main thread, sampled every 5 ms.',
     table(

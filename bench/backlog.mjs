@@ -62,7 +62,7 @@ try {
     rows.push([name, ...(await Promise.all(Object.values(heaps).map((nodeArgs) => peakMib(nodeArgs, { namesrvAddr, ...scene }))))]);
   const report = [
     '# Memory of a backlog\n',
-    `${hardware()}. Peak resident MiB for ${COUNT} JSON messages of ${BYTES / 1e6} MB in ${QUEUES} queues, with handlers of ${HANDLER_MS} ms; one run.\n`,
+    `${hardware('ASYNC_FLUSH')}. Peak resident MiB for ${COUNT} JSON messages of ${BYTES / 1e6} MB in ${QUEUES} queues, with handlers of ${HANDLER_MS} ms; one run.\n`,
     ...table(['Backlog', ...Object.keys(heaps)], rows),
   ].join('\n');
   console.log(report);

@@ -55,7 +55,7 @@ async function secondsAfter(fault, type, url, topic) {
 }
 
 const dataDir = mkdtempSync(join(tmpdir(), 'bench-database-failover-'));
-const broker = await EmbeddedRocketMQ.start({ dataDir, namesrvPort: 0, brokerPort: 0 });
+const broker = await EmbeddedRocketMQ.start({ dataDir, namesrvPort: 0, brokerPort: 0, broker: { flushDiskType: 'ASYNC_FLUSH' } });
 const servers = { postgres: await startDatabase('postgres'), mysql: await startDatabase('mysql') };
 try {
   const rows = [];
@@ -71,7 +71,7 @@ try {
   }
   const report = [
     '# Database failover',
-    `${hardware()}. The time until an idempotent listener has handled ${ORDERS} orders, on TypeORM with its default pool; ${values.rounds} rounds.`,
+    `${hardware('ASYNC_FLUSH')}. The time until an idempotent listener has handled ${ORDERS} orders, on TypeORM with its default pool; ${values.rounds} rounds.`,
     table(['All connections of the pool are', 'PostgreSQL, s', 'MariaDB, s', 'Goal, s'], rows).join('\n'),
   ].join('\n\n');
   console.log(report);

@@ -159,7 +159,7 @@ function report(results) {
   const rows = results.map(({ title, pairs }) => [title, rateOf(pairs, 'subject'), rateOf(pairs, 'base'), ranged(ratiosOf(pairs))]);
   return [
     '# Idempotent listener and outbox relay\n',
-    `${hardware()}. Two writes for each message, default pool and concurrency, commits without fsync; ${rounds} rounds.\n`,
+    `${hardware('ASYNC_FLUSH')}. Two writes for each message, default pool and concurrency, commits without fsync; ${rounds} rounds.\n`,
     ...table(['Comparison', 'Messages/s', 'Baseline', 'Ratio'], rows),
   ].join('\n');
 }

@@ -72,7 +72,13 @@ async function planCluster(top) {
       controllerStorePath: join(folder, 'controller'),
     };
     const place = { brokerIP1: '127.0.0.1', brokerIP2: '127.0.0.1', listenPort: base + 4, storePathRootDir: join(folder, 'store') };
-    const mode = { enableControllerMode: true, allAckInSyncStateSet: true, minInSyncReplicas: 2 };
+    const mode = {
+      enableControllerMode: true,
+      allAckInSyncStateSet: true,
+      minInSyncReplicas: 2,
+      flushDiskType: 'ASYNC_FLUSH',
+      enabledAppendPropCRC: false,
+    };
     writeFileSync(namesrvConf, properties(nameServer));
     writeFileSync(brokerConf, properties({ brokerName, namesrvAddr, controllerAddr, managementPort: -1, ...place, ...mode }));
     return { folder, namesrvConf, brokerConf, address: `127.0.0.1:${base + 4}` };
@@ -180,6 +186,6 @@ async function measure(name, fault) {
 const rows = [];
 for (const name of flags.only.split(',')) for (const fault of flags.faults.split(',')) rows.push(...(await measure(name, fault)));
 const heads = ['Servers', 'Fault', 'Client', 'Runs', 'Median, s', 'p99, s', 'Goal'];
-const report = ['# Time without a master', `${hardware()}.`, table(heads, rows).join('\n'), ...notes].join('\n\n');
+const report = ['# Time without a master', `${hardware('ASYNC_FLUSH')}.`, table(heads, rows).join('\n'), ...notes].join('\n\n');
 console.log(report);
 if (flags.save) save('Time without a master', report);

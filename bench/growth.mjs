@@ -100,7 +100,7 @@ for (const count of counts) {
   results.push(await inRounds(flags.rounds, () => measure(count)));
 }
 const cells = rows.map(([title, of]) => [title, ...results.map(of)]);
-const intro = `${hardware()}. Topics, groups and clients are added ${PARALLEL} at a time, while another client sends a request every 5 ms; medians of ${flags.rounds} rounds.`;
+const intro = `${hardware('ASYNC_FLUSH')}. Topics, groups and clients are added ${PARALLEL} at a time, while another client sends a request every 5 ms; medians of ${flags.rounds} rounds.`;
 const report = ['# Growth', '', intro, '', ...table(['', ...counts.map(whole)], cells)].join('\n');
 console.log(report);
 if (flags.save) save('growth', report);

@@ -161,7 +161,7 @@ const broker = contestants.embedded.start({ nodeArgs: [] }, { folder, flush: 'AS
 try {
   const lines = [
     '# Savepoints and isolation levels\n',
-    `${hardware()}. TypeORM with its default pool, commits without fsync; ${rounds} rounds. The CPU time is that of the application alone.`,
+    `${hardware('ASYNC_FLUSH')}. TypeORM with its default pool, commits without fsync; ${rounds} rounds. The CPU time is that of the application alone.`,
   ];
   for (const part of values.parts.split(',')) lines.push('', ...(await parts[part]()));
   console.log(lines.join('\n'));

@@ -54,7 +54,7 @@ async function measure(side, round) {
 }
 
 const dataDir = mkdtempSync(join(tmpdir(), 'bench-mongodb-'));
-const broker = await EmbeddedRocketMQ.start({ dataDir, namesrvPort: 0, brokerPort: 0 });
+const broker = await EmbeddedRocketMQ.start({ dataDir, namesrvPort: 0, brokerPort: 0, broker: { flushDiskType: 'ASYNC_FLUSH' } });
 const server = await startDatabase('mongodb');
 const connection = await mongoose.createConnection(server.url, { monitorCommands: true }).asPromise();
 const [Wallet, Charge] = ['Wallet', 'Charge'].map((name) => connection.model(name, new mongoose.Schema({ _id: String, total: Number })));
@@ -76,7 +76,7 @@ try {
   ]);
   const report = [
     '# MongoDB',
-    `${hardware()}, MongoDB ${version} as a replica set of one, Mongoose ${mongoose.version}, load average ${loadavg()[0].toFixed(0)}. ` +
+    `${hardware('ASYNC_FLUSH')}, MongoDB ${version} as a replica set of one, Mongoose ${mongoose.version}, load average ${loadavg()[0].toFixed(0)}. ` +
       `A listener with one read, two writes and a send handles a backlog of ${count} messages; ${values.rounds} rounds. ` +
       "Node's time includes the broker and the relay. Concurrent calls share some commands, so a single message needs more.",
     table(['For each message', 'Plain code', '`@Idempotent`', 'Ratio', 'Goal'], rows).join('\n'),

@@ -66,7 +66,7 @@ try {
   }
   await app.close();
   await Promise.all([source.destroy(), bare.destroy()]);
-  const about = `${hardware()}. TypeORM on PostgreSQL with ${CALLERS} callers, commits without fsync; ${rounds} rounds.\n`;
+  const about = `${hardware('ASYNC_FLUSH')}. TypeORM on PostgreSQL with ${CALLERS} callers, commits without fsync; ${rounds} rounds.\n`;
   const report = ['# Own transactions\n', about, ...table(['Comparison', 'Calls/s', 'Baseline', 'Ratio'], rows)].join('\n');
   console.log(report);
   if (values.save !== undefined) save(values.save, report);

@@ -45,7 +45,7 @@ try {
       const turns = await inRotation(sides, method.rounds, turn);
       for (const step of ['send', 'delivery']) rows.push([`${step}, ${sizeKib} KiB, ${title}`, turns, perItem(step), GOAL]);
     }
-  const about = `${hardware()}. Microseconds of CPU time in the application for each message; ${method.rounds} rounds.`;
+  const about = `${hardware('ASYNC_FLUSH')}. Microseconds of CPU time in the application for each message; ${method.rounds} rounds.`;
   const text = ['# Plain sends and deliveries', about, serverTable(titles, rows)].join('\n\n');
   console.log(text);
   if (values.save !== undefined) save(values.save, text);

@@ -163,7 +163,7 @@ for (const name of flags.parts?.split(',') ?? Object.keys(parts)) {
 }
 const report = `# Backlog and filters
 
-${machine()}.
+${machine('ASYNC_FLUSH')}.
 
 ${methodText(method)}
 The dense backlog has ${whole(dense.size)} messages, and the others are scattered among ${whole(mixed.size)}. Property checksums are ${flags['property-checksums'] ? 'on' : 'off'}.

@@ -137,7 +137,7 @@ const rows = [];
 for (const kind of flags.only.split(',')) rows.push(...(await measure(kind)));
 const heads = ['Signal', 'Replica', 'Restarts', 'Sends', 'Failed', 'Median pause, ms', 'Longest pause, ms', 'Goal'];
 const intro =
-  `${hardware()}. ${flags.senders} senders with the client's defaults, half of them with a sharding key, send 1 KiB every ${SEND_PAUSE_MS} ms to a set of three. ` +
+  `${hardware('SYNC_FLUSH')}. ${flags.senders} senders with the client's defaults, half of them with a sharding key, send 1 KiB every ${SEND_PAUSE_MS} ms to a set of three. ` +
   'Each process in turn gets the signal, starts again and becomes ready. A pause is the time between two acknowledgements of one sender.';
 const report = ['# Rolling restart', intro, table(heads, rows).join('\n')].join('\n\n');
 console.log(report);

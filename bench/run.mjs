@@ -164,7 +164,7 @@ async function runWorkloads() {
   await withServers('ASYNC_FLUSH', async (servers) => {
     for (const name of chosenWorkloads) await compareWorkload(name, underJava(servers));
   });
-  return workloadReport(results, method, machine());
+  return workloadReport(results, method, machine('ASYNC_FLUSH'));
 }
 
 async function runServersAndClients() {

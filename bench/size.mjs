@@ -221,7 +221,7 @@ try {
   const cells = rows.map(([title, of]) => [title, ...results.map(of)]);
   const report = [
     '# Many topics and groups',
-    `${hardware()}. ${whole(topics)} topics of ${QUEUES} lagging queues, and as many groups; medians of ${flags.rounds} rounds. ` +
+    `${hardware('ASYNC_FLUSH')}. ${whole(topics)} topics of ${QUEUES} lagging queues, and as many groups; medians of ${flags.rounds} rounds. ` +
       "Pauses are in ms of CPU time of the broker's thread, with and without garbage collection.",
     table(['', ...builds.map(([title]) => title)], cells).join('\n'),
   ].join('\n\n');

@@ -32,7 +32,7 @@ tls:
   extraHosts: []
 
 broker:
-  # Broker settings, such as flushDiskType: SYNC_FLUSH. See docs/reference/settings.md for the full list.
+  # Broker settings, such as fileReservedTime: 168. See docs/reference/settings.md for the full list.
   config: {}
   # Settings for the name server and the controller in each pod.
   namesrvConfig: {}

@@ -34,7 +34,6 @@ services:
       # Where clients outside the containers find the broker.
       ROCKETMQ_BROKER_IP1: ${BROKER_IP:?}
       ROCKETMQ_GRPC_SERVER_PORT: 8081
-      ROCKETMQ_ENABLED_APPEND_PROP_CRC: 'true'
       ROCKETMQ_BROKER_PROCESSES: ${BROKER_PROCESSES:-1}
     # Each further broker listens 10 ports higher. Add their ports if you run more than four.
     ports: ['10911:10911', '10921:10921', '10931:10931', '10941:10941', '8081:8081']

@@ -62,7 +62,9 @@ export function writeConf({ folder, flush, ports, settings = {}, namesrvSettings
       brokerIP1: '127.0.0.1',
       listenPort: ports.broker,
       namesrvAddr: `127.0.0.1:${ports.namesrv}`,
+      // The contestants have different defaults for these two.
       flushDiskType: flush,
+      enabledAppendPropCRC: false,
       storePathRootDir: store,
       storePathCommitLog: join(store, 'commitlog'),
       autoCreateTopicEnable: true,

@@ -50,13 +50,14 @@ export function withInterval(statistic, contestants, show) {
 /** Prints the median of the rounds, with its confidence interval. A single round has no interval. */
 export const ranged = (values, show = fixed) => (values.length === 1 ? show(values[0]) : withInterval(median, [values], show));
 
-export function hardware() {
-  return `${cpus().length} × ${cpus()[0]?.model ?? '?'}, ${Math.round(totalmem() / 2 ** 30)} GiB, ${process.platform} ${release()}, Node ${process.version}`;
+/** @param flush the `flushDiskType` of all brokers of the run. A report without it names the modes itself. */
+export function hardware(flush) {
+  return `${cpus().length} × ${cpus()[0]?.model ?? '?'}, ${Math.round(totalmem() / 2 ** 30)} GiB, ${process.platform} ${release()}, Node ${process.version}${flush === undefined ? '' : `, brokers with ${flush}`}`;
 }
 
-export function machine() {
+export function machine(flush) {
   const java = execFileSync('java', ['--version'], { encoding: 'utf8' }).split('\n')[0];
-  return `${hardware()}, ${java}`;
+  return `${hardware()}, ${java}${flush === undefined ? '' : `, brokers with ${flush}`}`;
 }
 
 /** Prints a Markdown table with titles on the left and figures on the right. */

@@ -47,7 +47,7 @@ export function report(results, method, { senders, size, seconds, backlog, rate:
   );
   return `# Servers and clients
 
-${machine()}.
+${machine('ASYNC_FLUSH')}, unless a row names another mode.
 
 ${methodText(method)}
 A turn has ${senders} senders of ${size} bytes for ${seconds} s, or a backlog of ${whole(backlog)} messages. The time from send to listener is measured at ${perSecond}/s. Each server was started ${method.fewRounds} times. The ratios are those of our two processes.

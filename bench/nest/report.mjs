@@ -53,5 +53,10 @@ export function report(contestants, method) {
     .filter(({ name }) => name === 'rocketmq')
     .map(({ full }) => [`memory of our consumer in MiB${NOT_SAVED}`, figureCell(consumerMemory.figure, full, CONSUMER_MIB_GOAL)]);
   const tables = [table(['', ...columns.map(({ title }) => title)], rows), table(['', 'ratio'], [...ratios(contestants), ...goals])];
-  return ['# Nest applications', `${machine()}.`, method, ...tables.map((lines) => lines.join('\n'))].join('\n\n');
+  return [
+    '# Nest applications',
+    `${machine()}. Our broker runs with ASYNC_FLUSH, unless a row names SYNC_FLUSH.`,
+    method,
+    ...tables.map((lines) => lines.join('\n')),
+  ].join('\n\n');
 }

@@ -14,9 +14,6 @@ managementAddress: {{ include "rocketmq.bindAddress" . | quote }}
 managementPort: 10915
 managementHttps: {{ .Values.tls.enabled }}
 storePathRootDir: /data/store
-{{- if not (hasKey .Values.broker.config "enabledAppendPropCRC") }}
-enabledAppendPropCRC: true
-{{- end }}
 namesrvAddr: {{ include "rocketmq.namesrvAddr" . }}
 enableInnerNamesrv: true
 enableControllerMode: true

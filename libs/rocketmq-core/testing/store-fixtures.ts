@@ -26,10 +26,14 @@ export function messageDraft(changes: Partial<MessageDraft> = {}): MessageDraft 
   };
 }
 
+/** For a store that need not be durable. It waits for no flush, and its records have the sizes that Apache's have by default. */
+export const disposableStore = { flushDiskType: 'ASYNC_FLUSH', enabledAppendPropCRC: false } as const;
+
 /** Settings with files so small that a few messages fill several. */
 export function smallStoreConfig(changes: Partial<StoreConfig> = {}): StoreConfig {
   return {
     ...defaultsOf(storeSettings),
+    ...disposableStore,
     storePathRootDir: '/store',
     mappedFileSizeCommitLog: 4096,
     mappedFileSizeConsumeQueue: 20 * 16,

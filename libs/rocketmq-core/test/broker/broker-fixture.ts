@@ -18,6 +18,7 @@ import {
 import { RemotingClient, type Answer, type CallOptions, type Route } from '../../src/remoting/index.js';
 import { silentLogger, SystemClock } from '../../src/runtime/index.js';
 import { PLAIN_PULL } from '../../testing/pull-fields.js';
+import { disposableStore } from '../../testing/store-fixtures.js';
 
 const TIMEOUT_MS = 10_000;
 const MIB = 1024 * 1024;
@@ -129,7 +130,7 @@ export class BrokerFixture {
   }
 
   async start(config: Partial<BrokerConfig> = {}, runtime: Omit<BrokerOptions, 'config'> = {}): Promise<Broker> {
-    const small = { mappedFileSizeCommitLog: 4 * MIB, mappedFileSizeConsumeQueue: 20_000 };
+    const small = { ...disposableStore, mappedFileSizeCommitLog: 4 * MIB, mappedFileSizeConsumeQueue: 20_000 };
     this.current = new Broker({
       ...runtime,
       config: { listenPort: 0, storePathRootDir: this.folder, brokerName: 'b', brokerClusterName: 'C', ...small, ...config },

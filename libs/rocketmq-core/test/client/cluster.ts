@@ -5,6 +5,7 @@ import { Broker, type BrokerConfig } from '../../src/broker/index.js';
 import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { NameServer, type NameServerOptions, type NamesrvConfig } from '../../src/namesrv/index.js';
 import { silentLogger } from '../../src/runtime/index.js';
+import { disposableStore } from '../../testing/store-fixtures.js';
 
 const SEGMENT_SIZE = 4 * 1024 * 1024;
 
@@ -44,6 +45,7 @@ export class Cluster {
         listenPort: 0,
         namesrvAddr: this.namesrvAddr,
         storePathRootDir: join(this.folder, config.brokerName),
+        ...disposableStore,
         mappedFileSizeCommitLog: SEGMENT_SIZE,
         ...config,
       },

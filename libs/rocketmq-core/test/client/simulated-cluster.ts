@@ -7,6 +7,7 @@ import { MemoryFileSystem } from '../../testing/memory-file-system.js';
 import { calmNetwork, MemoryNetwork } from '../../testing/memory-network.js';
 import { Scheduler, SimulatedProcess } from '../../testing/scheduler.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
+import { disposableStore } from '../../testing/store-fixtures.js';
 
 const TOPIC = 'orders';
 const GROUP = 'billing';
@@ -173,6 +174,7 @@ export class SimulatedCluster {
       brokerName,
       namesrvAddr: NAMESRV,
       storePathRootDir: '/store',
+      ...disposableStore,
       mappedFileSizeCommitLog: 64 * 1024,
       mappedFileSizeConsumeQueue: 20 * 1024,
       maxHashSlotNum: 16,

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { BrokerConfig } from '../../src/broker/index.js';
 import type { TlsSettings } from '../../src/remoting/index.js';
+import { disposableStore } from '../../testing/store-fixtures.js';
 import { MortalProcess } from '../faults/mortal-process.js';
 import { RelayWiring } from './relay-wiring.js';
 import { SET } from './set-watch.js';
@@ -24,6 +25,7 @@ const addressOf = ({ host, ports }: Attachment, kind: keyof Ports) => `${host}:$
 /** Small files and short waits for messages. The times of the fail-over keep their defaults. */
 const brokerSettings: Partial<BrokerConfig> = {
   brokerName: SET.brokerName,
+  ...disposableStore,
   mappedFileSizeCommitLog: 1024 * 1024,
   maxMessageSize: 64 * 1024,
   mappedFileSizeConsumeQueue: 20 * 1000,

@@ -6,6 +6,7 @@ import { Broker, Replica, type BrokerOptions, type BrokerConfig } from '../../sr
 import { NameServer, type NamesrvConfig } from '../../src/namesrv/index.js';
 import { systemNetwork } from '../../src/remoting/index.js';
 import { freeListenPort } from '../../testing/free-ports.js';
+import { disposableStore } from '../../testing/store-fixtures.js';
 import { type Login, SET, SetWatch, until } from './set-watch.js';
 
 interface Addresses {
@@ -68,7 +69,7 @@ export class ReplicaBed {
     const listenPort = this.ports.get(name) ?? (await freeListenPort());
     this.ports.set(name, listenPort);
     const place = { brokerName: SET.brokerName, listenPort, storePathRootDir: this.store(name), fileReservedTime: 1_000_000 };
-    return { ...STORE_SIZES, ...this.addresses, ...place, ...config };
+    return { ...disposableStore, ...STORE_SIZES, ...this.addresses, ...place, ...config };
   }
 
   private async run<B extends Broker | Replica>(broker: B): Promise<B> {

@@ -138,7 +138,7 @@ const settingsThatApacheOmits =
   /^(authConfigPath|(authentication|authorization)(Enabled|Whitelist)|initAuthenticationUser|innerClientAuthenticationCredentials|tls\.[\w.]+|haMasterAddress)$/;
 /** Places and addresses, what the test sets for Apache’s, pools of threads, of which ours has none, and what differs on purpose: see docs/reference/compat.md. */
 const settingsThatDiffer =
-  /^(cleanFileForciblyEnable|flushCommitLogLeastPages|listenPort|haListenPort|brokerIP[12]|storePath\w+|brokerFastFailureEnable|osPageCacheBusyTimeOutMills|timerFlushIntervalMs|transactionMetricFlushInterval|\w+ThreadPoolNums)$/;
+  /^(cleanFileForciblyEnable|flushDiskType|transactionCheckMax|flushCommitLogLeastPages|listenPort|haListenPort|brokerIP[12]|storePath\w+|brokerFastFailureEnable|osPageCacheBusyTimeOutMills|timerFlushIntervalMs|transactionMetricFlushInterval|\w+ThreadPoolNums)$/;
 /** Defaults that lose no acknowledged message, replace a master sooner and replicate with fewer writes: see docs/operations/replication.md. */
 const replicationDefaults = [
   ...['inSyncReplicas', 'minInSyncReplicas', 'allAckInSyncStateSet', 'slaveReadEnable', 'haMaxTimeSlaveNotCatchup'],
@@ -156,7 +156,11 @@ describe('mqadmin on our cluster and on Apache’s in the same state', () => {
 
   beforeAll(async () => {
     if (ourServer === undefined || apacheServer === undefined) throw new Error('no servers');
-    const [ourCluster, apacheCluster] = await Promise.all([ourServer.start(), apacheServer.start()]);
+    // The commands print the sizes and positions of records, which a checksum would change.
+    const [ourCluster, apacheCluster] = await Promise.all([
+      ourServer.start({ conf: { enabledAppendPropCRC: false } }),
+      apacheServer.start(),
+    ]);
     tools = await JavaTools.start('5.5.1', ourCluster.nameServers);
     [ours, apache] = await Promise.all([Side.start(ourCluster, tools), Side.start(apacheCluster, tools)]);
     await Promise.all([ours.fill(), apache.fill()]);

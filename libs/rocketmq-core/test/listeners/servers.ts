@@ -5,6 +5,7 @@ import type { Logger, Timer } from '../../src/runtime/index.js';
 import { MemoryFileSystem } from '../../testing/memory-file-system.js';
 import type { MemoryNetwork } from '../../testing/memory-network.js';
 import { SimulatedProcess } from '../../testing/scheduler.js';
+import { disposableStore } from '../../testing/store-fixtures.js';
 import { Machine, SET_NAME } from '../simulation/machine.js';
 import { DELAY_LEVELS } from './plan.js';
 
@@ -16,6 +17,7 @@ const brokerConfig = {
   namesrvAddr: NAMESRV,
   allowAnonymous: true,
   storePathRootDir: '/store',
+  ...disposableStore,
   mappedFileSizeCommitLog: SEGMENT_SIZE,
   mappedFileSizeConsumeQueue: 20 * 256,
   maxHashSlotNum: 16,

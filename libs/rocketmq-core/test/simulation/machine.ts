@@ -8,6 +8,7 @@ import { segmentName } from '../../src/store/paths.js';
 import { MemoryFileSystem, type CrashPolicy } from '../../testing/memory-file-system.js';
 import type { MemoryNetwork } from '../../testing/memory-network.js';
 import { SimulatedProcess } from '../../testing/scheduler.js';
+import { disposableStore } from '../../testing/store-fixtures.js';
 
 export const SET_NAME = 'set';
 export const CONTROLLER_PORT = 9878;
@@ -202,6 +203,7 @@ export class Machine {
       haAllowedAddresses: '10.0.0.0/24',
       controllerAddr: this.options.controllerHosts.map((host) => `${host}:${CONTROLLER_PORT}`).join(';'),
       storePathRootDir: '/store',
+      ...disposableStore,
       mappedFileSizeCommitLog: SEGMENT_SIZE,
       mappedFileSizeConsumeQueue: 20 * 64,
       maxHashSlotNum: 16,

@@ -4,10 +4,13 @@ import { smallFileSizes } from 'rocketmq-core/internal/base';
 
 const MIB = 1024 * 1024;
 
-/** How the broker of `rocketmq dev` differs from Apache's defaults. */
+/** How the broker of `rocketmq dev` differs from the defaults. */
 export const devBrokerSettings: Partial<BrokerConfig> = {
   ...applicationFeatures,
   updateBrokerConfigEnable: true,
+  // Nobody needs these messages after a power failure, and a flush takes tens of milliseconds on some laptops.
+  flushDiskType: 'ASYNC_FLUSH',
+  enabledAppendPropCRC: false,
   // A watch mode restarts the application without a shutdown, and its ordered listeners would wait a minute for their own locks.
   unlockQueuesOnDisconnect: true,
   // Some file systems and most backups allocate sparse files in full.

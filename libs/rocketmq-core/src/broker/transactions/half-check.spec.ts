@@ -387,7 +387,7 @@ describe('the check of half messages', () => {
   });
 
   it('moves a half message that blocks the offset, and does not take its copy for ended after a restart', async () => {
-    await open({}, { stayDistanceMax: 10 });
+    await open({ enabledAppendPropCRC: false }, { stayDistanceMax: 10 });
     const first = await fixture.half('nobody', { properties: { PGROUP: 'Q' } });
     for (let i = 0; i < 20; i += 1) await fixture.end(await fixture.half(`t${i}`), 'rollback');
     await rounds(2);

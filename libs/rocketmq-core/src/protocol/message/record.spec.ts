@@ -225,6 +225,12 @@ describe('record', () => {
     expect(record.property('a')).toBe('b');
   });
 
+  it('leaves the checksum out when the properties have no room for it', () => {
+    const added = (size: number) =>
+      recordSize(content({ properties: 'x'.repeat(size) }), true) - recordSize(content({ properties: 'x'.repeat(size) }));
+    expect([32746, 32747, 32767].map(added)).toEqual([21, 0, 0]);
+  });
+
   it('says why a content cannot become a record', () => {
     const limits = { bodySizeMax: 5 };
     expect(recordProblem(content(), limits)).toBeUndefined();
@@ -232,7 +238,6 @@ describe('record', () => {
     expect(recordProblem(content({ properties: 'x'.repeat(32767) }), limits)).toBeUndefined();
     expect(recordProblem(content({ properties: 'x'.repeat(32768) }), limits)).toMatch(/properties/);
     expect(recordProblem(content({ properties: '中'.repeat(10923) }), limits)).toMatch(/properties/);
-    expect(recordProblem(content({ properties: 'x'.repeat(32750) }), { ...limits, appendPropertyCrc: true })).toMatch(/properties/);
     expect(recordProblem(content({ topic: '' }), limits)).toMatch(/topic/);
   });
 

@@ -80,9 +80,15 @@ export interface RecordPlace {
 
 const hostSize = (host: HostAddress) => host.ip.length + 4;
 
+/** The bytes that the checksum adds. Properties that leave no room get none: Java refuses them, which would lose copies of stored messages. */
+function addedSizeOf({ size, isOpen }: { readonly size: number; readonly isOpen: boolean }, appendPropertyCrc: boolean): number {
+  const added = PROPERTY_CRC_SIZE + (isOpen ? 1 : 0);
+  return appendPropertyCrc && size + added <= PROPERTIES_SIZE_MAX ? added : 0;
+}
+
 function propertiesSizeOf({ properties }: RecordOf<Properties>, appendPropertyCrc: boolean): number {
   const bytes = propertyBytesOf(properties);
-  return appendPropertyCrc ? bytes.size + PROPERTY_CRC_SIZE + (bytes.isOpen ? 1 : 0) : bytes.size;
+  return bytes.size + addedSizeOf(bytes, appendPropertyCrc);
 }
 
 /** Size of the record in bytes. */
@@ -110,16 +116,12 @@ export function recordSizeBound(content: RecordOf<Properties>, appendPropertyCrc
  * Returns why the content cannot become a record, or undefined. As Java: MessageExtEncoder answers MESSAGE_ILLEGAL or PROPERTIES_SIZE_EXCEEDED.
  * @param limits body size in bytes; the record may have 64 KiB more
  */
-export function recordProblem(
-  content: RecordOf<Properties>,
-  limits: { bodySizeMax: number; appendPropertyCrc?: boolean },
-): string | undefined {
+export function recordProblem(content: RecordOf<Properties>, limits: { bodySizeMax: number }): string | undefined {
   if (content.body.length > limits.bodySizeMax)
     return `the body size of ${content.body.length} bytes exceeds the limit of ${limits.bodySizeMax} bytes`;
   if (content.topic === '') return 'the topic is empty';
   if (longerThan(content.topic, PROPERTIES_SIZE_MAX)) return 'the topic name is too long';
-  if (propertiesSizeOf(content, limits.appendPropertyCrc === true) > PROPERTIES_SIZE_MAX)
-    return `the properties exceed ${PROPERTIES_SIZE_MAX} bytes`;
+  if (propertiesSizeOf(content, false) > PROPERTIES_SIZE_MAX) return `the properties exceed ${PROPERTIES_SIZE_MAX} bytes`;
   return undefined;
 }
 
@@ -150,7 +152,8 @@ export function writeRecord(target: Words, at: number, content: RecordOf<Propert
   const properties = propertyBytesOf(content.properties);
   assert(propertiesAt + properties.size <= bytes.length, 'the record does not fit in the buffer');
   end = properties.copyTo(target, propertiesAt);
-  if (place.appendPropertyCrc === true) {
+  const addsCrc = addedSizeOf(properties, place.appendPropertyCrc === true) > 0;
+  if (addsCrc) {
     if (properties.isOpen) end = bytes.writeUInt8(VALUE_END, end);
     end += PROPERTY_CRC_SIZE;
   }
@@ -159,8 +162,7 @@ export function writeRecord(target: Words, at: number, content: RecordOf<Propert
   view.setInt16(propertiesAt - 2, propertiesSize);
   view.setInt32(at + RecordPosition.size, end - at);
   // The copy of a message may end with the checksum of its original, which readers would take for damage.
-  if (place.appendPropertyCrc === true || (propertiesSize >= PROPERTY_CRC_SIZE && propertyCrcBefore(bytes, end) !== undefined))
-    writePropertyCrc(bytes, at, end);
+  if (addsCrc || (propertiesSize >= PROPERTY_CRC_SIZE && propertyCrcBefore(bytes, end) !== undefined)) writePropertyCrc(bytes, at, end);
   return end - at;
 }
 
