@@ -21,6 +21,7 @@ export let network: MemoryNetwork;
 export let client: RemotingClient;
 export let nameServerWarnings: string[];
 export let restartNameServer: () => Promise<unknown>;
+export let restartNameServers: () => Promise<unknown>;
 
 export function processOn(host: string, files = new MemoryFileSystem()) {
   const clock = new SimulatedProcess(scheduler);
@@ -68,11 +69,12 @@ export async function startNameServers(): Promise<void> {
   nameServerWarnings = [];
   network = new MemoryNetwork(scheduler, new SeededRandom(1));
   client = new RemotingClient(processOn(CLIENT));
-  await startNameServer(NS1);
-  const second = await startNameServer(NS2);
-  restartNameServer = async () => {
-    network.kill(NS2, second);
+  const running = { [NS1]: await startNameServer(NS1), [NS2]: await startNameServer(NS2) };
+  const restart = async (...hosts: (keyof typeof running)[]) => {
+    for (const host of hosts) network.kill(host, running[host]);
     await scheduler.advance(10);
-    await startNameServer(NS2);
+    for (const host of hosts) running[host] = await startNameServer(host);
   };
+  restartNameServer = () => restart(NS2);
+  restartNameServers = () => restart(NS1, NS2);
 }

@@ -8,6 +8,7 @@ import { positionKey as keyOf } from '../offsets/queue-position.js';
 import { takeOverOffsets } from '../offsets/take-over.js';
 import type { Displacement } from '../registration/displacement.js';
 import { staleReason } from './stale-offset.js';
+import type { StoreMarks } from './store-marks.js';
 
 export interface GroupPositionsOptions {
   readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset' | 'deletedBefore' | 'maxPhysicalOffset'>;
@@ -16,6 +17,7 @@ export interface GroupPositionsOptions {
   /** Whether consumers are taken to have read from a slave what this broker has not sent them. */
   readonly hasSlaveReaders: () => boolean;
   readonly displacement?: Pick<Displacement, 'hasOccurred' | 'isRecent' | 'resumed'>;
+  readonly marks?: StoreMarks;
   readonly logger: Logger;
 }
 
@@ -28,8 +30,8 @@ interface Reader {
 }
 
 /**
- * Recognises the offsets that consumers have kept from messages that are gone: from a deleted topic, or from the end of a log that
- * a power failure or a restored backup has taken. Other messages get those offsets, and the consumer would skip them.
+ * Recognises the offsets that consumers have kept from messages that are gone: from a deleted topic, from another store, or from the end
+ * of a log that a power failure or a restored backup has taken. Other messages get those offsets, and the consumer would skip them.
  *
  * Invariant: a correction leads to the committed offset of the group, or to the start of the queue. It never passes a stored message.
  */
@@ -70,10 +72,10 @@ export class GroupPositions {
   }
 
   /** @returns where the consumer has to continue; undefined when it may pull at this offset */
-  correctPull(peer: Peer, position: QueuePosition, queueOffset: number): number | undefined {
+  correctPull(peer: Peer, position: QueuePosition, queueOffset: number, mark?: string): number | undefined {
     const isKnown = this.options.consumers.find(position.group) !== undefined;
     if (isKnown) this.takeBackCommit(peer, position);
-    if (this.isStale(peer, position, queueOffset)) return this.resumeOffset(position);
+    if (this.isFromOtherLog(position, queueOffset, mark) || this.isStale(peer, position, queueOffset)) return this.resumeOffset(position);
     // A pull can overtake the first heartbeat, which shows whether the consumer may seek. Until then, a doubtful offset is served but not trusted.
     if (!isKnown && this.isDoubtful(peer, position, queueOffset)) return undefined;
     if (this.hasPredecessor(position)) this.readerOf(peer, position).hasAcceptedPull = true;
@@ -81,6 +83,16 @@ export class GroupPositions {
     if (this.hasMissedDeletion(peer, position)) this.readerOf(peer, position).hasMissedDeletion = false;
     if (this.inheritedEnds.size > 0) this.inheritedEnds.delete(keyOf(position));
     return undefined;
+  }
+
+  /** See `StoreMarks.next`. */
+  nextMark(mark: string | undefined, hasAdvanced: boolean): string | undefined {
+    return this.options.marks?.next(mark, hasAdvanced);
+  }
+
+  /** Whether the mark of a pull or a commit shows that its offset comes from another log, and would pass messages of this one. */
+  isFromOtherLog(position: QueuePosition, queueOffset: number, mark: string | undefined): boolean {
+    return this.options.marks?.isForeign(mark) === true && queueOffset > this.resumeOffset(position);
   }
 
   /** A stale commit of a consumer would replace the offset that it has to return to. An administrator may store any offset. */

@@ -38,6 +38,7 @@ interface PullHints {
   readonly deletedBefore?: number | undefined;
   readonly interrupted?: true | undefined;
   readonly retryOffsets?: string | undefined;
+  readonly storeMark?: string | undefined;
 }
 
 /** Turns the outcome of a read into one of the four answers to a pull. As Java: PullMessageProcessor.composeResponseHeader. */
@@ -45,7 +46,7 @@ export function pullReply(
   outcome: GetOutcome,
   queueOffset: number,
   { topic, group }: { readonly topic: TopicConfig; readonly group: SubscriptionGroupConfig },
-  { suggestWhichBrokerId, deletedBefore, interrupted, retryOffsets }: PullHints,
+  { suggestWhichBrokerId, deletedBefore, interrupted, retryOffsets, storeMark }: PullHints,
 ): Reply<typeof PullMessage> {
   const header = {
     suggestWhichBrokerId,
@@ -57,6 +58,7 @@ export function pullReply(
     deletedBefore,
     interrupted,
     retryOffsets,
+    storeMark,
   };
   const body = outcome.status === 'found' ? outcome.records : undefined;
   return { code: codes[outcome.status](queueOffset), remark: remarks[outcome.status], header, body, release: outcome.release };

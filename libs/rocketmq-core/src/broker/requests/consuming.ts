@@ -70,6 +70,8 @@ const doneField = (doneCount: number) => (doneCount > 0 ? { doneCount } : {});
 const isQueueOf = (topic: TopicConfig, queueId: number | undefined): queueId is number =>
   queueId !== undefined && queueId >= 0 && queueId < queueCountOf(topic);
 
+const outdatedCommit = { code: ResponseCode.SUCCESS, remark: 'The offset is outdated' };
+
 /** How far groups have consumed, and changes of that. */
 export const consumingRequests = {
   /**
@@ -87,8 +89,12 @@ export const consumingRequests = {
       const position = { group: need(header, 'consumerGroup'), topic, queueId };
       const committed = offsets.query(position);
       resets.noteAnnounced(peer, position);
+      const storeMark = positions.nextMark(header.storeMark, true);
       if (committed >= 0)
-        return { code: ResponseCode.SUCCESS, header: { offset: committed, ...doneField(doneCountOf(position, offsets, store)) } };
+        return {
+          code: ResponseCode.SUCCESS,
+          header: { offset: committed, storeMark, ...doneField(doneCountOf(position, offsets, store)) },
+        };
       const { readQueueNums = 0 } = topics.find(topic) ?? {};
       const isEmpty = () => queueId >= 0 && queueId < readQueueNums && store.maxQueueOffset(topic, queueId) <= 0;
       const isYoung = async () => store.minQueueOffset(topic, queueId) <= 0 && (isEmpty() || (await firstMessageInMemory(topic, queueId)));
@@ -117,11 +123,11 @@ export const consumingRequests = {
     assertOffset(commitOffset);
     const position = { group, topic, queueId };
     if (header.ifAbsent === true && offsets.query(position) >= 0) return { code: ResponseCode.SUCCESS };
+    if (positions.isFromOtherLog(position, commitOffset, header.storeMark)) return outdatedCommit;
     if (ext.has(FROM_ADMIN)) {
       if (needsReset(peer, position, commitOffset, broker)) return commitAsReset(request, position, commitOffset, broker);
     } else if (!resets.admitCommit(peer, position, commitOffset)) return { code: ResponseCode.SUCCESS, remark: RESET_NEEDED_REMARK };
-    if (!positions.acceptsCommit(peer, position, commitOffset, ext.has(FROM_ADMIN)))
-      return { code: ResponseCode.SUCCESS, remark: 'The offset is outdated' };
+    if (!positions.acceptsCommit(peer, position, commitOffset, ext.has(FROM_ADMIN))) return outdatedCommit;
     if (ext.has(FROM_ADMIN)) return commitForAdmin(request, position, commitOffset, broker);
     return commitForConsumer(request, position, commitOffset, broker);
   }),

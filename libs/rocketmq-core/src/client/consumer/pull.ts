@@ -46,6 +46,8 @@ export interface PullPlan {
   readonly isHeld: boolean;
   /** Whether the pull carries its expression. Otherwise the broker knows it from the heartbeats. As Java: postSubscriptionWhenPull. */
   readonly isPosted?: boolean;
+  /** See `GroupOffsets.markOf`. */
+  readonly storeMark?: string;
 }
 
 export function pullHeader(plan: PullPlan): PullHeader {
@@ -64,6 +66,7 @@ export function pullHeader(plan: PullPlan): PullHeader {
     expressionType: subscription.type,
     maxMsgBytes,
     bname: queue.brokerName,
+    storeMark: plan.storeMark,
   };
 }
 

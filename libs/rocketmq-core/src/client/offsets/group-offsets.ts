@@ -31,8 +31,12 @@ export interface GroupOffsets {
   advance(queue: MessageQueue, offset: number): void;
   /** Sets any offset, also a smaller one. */
   set(queue: MessageQueue, offset: number): void;
-  /** Forgets the offset in this process. The stored one stays. */
+  /** Forgets the offset and its mark in this process. The stored offset stays. */
   remove(queue: MessageQueue): void;
+  /** Identifies the store in which the consumer has reached its position. Pulls and commits carry it, so that another store can correct them. */
+  markOf(queue: MessageQueue): string;
+  /** @param mark from the response to a pull; slaves, elected masters and Apache's brokers send none */
+  noteMark(queue: MessageQueue, mark: string | undefined): void;
   /** Resolves when the offset is stored. A failure is only logged: messages behind the stored offset are delivered again. */
   commit(queue: MessageQueue): Promise<void>;
   /** As `commit`, but fails when the offset is not stored. @throws OperationFailed */

@@ -2,7 +2,7 @@ import { messageOf } from '../../base/index.js';
 import { MASTER_ID, type MessageQueue } from '../../protocol/index.js';
 import type { Logger } from '../../runtime/index.js';
 import { levelOfRepeated, unknownBroker } from '../errors.js';
-import type { BrokerCalls } from '../instance/calls.js';
+import type { BrokerCalls, GroupQueue } from '../instance/calls.js';
 import type { RouteFinder } from '../instance/route-finder.js';
 import type { RouteTable } from '../instance/route-table.js';
 import { queueText } from '../message-queues.js';
@@ -38,7 +38,13 @@ export class RemoteOffsets extends OffsetTable implements GroupOffsets {
   async fetch(queue: MessageQueue, onlyCommitted = false): Promise<number | undefined> {
     const { calls, group } = this.parts;
     const address = await this.addressOf(queue);
-    return calls.consumerOffset(address, { group, queue, onlyCommitted }, { timeoutMs: CALL_TIMEOUT_MS });
+    const onMark = (mark: string | undefined) => this.noteFirstMark(queue, mark);
+    return calls.consumerOffset(
+      address,
+      { group, queue, onlyCommitted, storeMark: this.markOf(queue) },
+      { timeoutMs: CALL_TIMEOUT_MS },
+      onMark,
+    );
   }
 
   async commit(queue: MessageQueue): Promise<void> {
@@ -46,8 +52,8 @@ export class RemoteOffsets extends OffsetTable implements GroupOffsets {
   }
 
   async store(queue: MessageQueue): Promise<void> {
-    const { calls, group } = this.parts;
-    await this.send(queue, (address, offset) => calls.commitOffset(address, { group, queue }, offset, { timeoutMs: CALL_TIMEOUT_MS }));
+    const { calls } = this.parts;
+    await this.send(queue, (address, of, offset) => calls.commitOffset(address, of, offset, { timeoutMs: CALL_TIMEOUT_MS }));
   }
 
   /**
@@ -69,21 +75,21 @@ export class RemoteOffsets extends OffsetTable implements GroupOffsets {
 
   /** Sends every offset without waiting for answers: the next round repeats what was lost. As Java: persistAll. */
   async commitAll(): Promise<void> {
-    const { calls, group } = this.parts;
+    const { calls } = this.parts;
     const commitOne = (queue: MessageQueue) =>
-      this.send(queue, (address, offset) => calls.commitOffsetOneway(address, { group, queue }, offset)).catch((error: unknown) =>
+      this.send(queue, (address, of, offset) => calls.commitOffsetOneway(address, of, offset)).catch((error: unknown) =>
         this.warn(queue, error),
       );
     // Concurrently: a queue whose broker is gone waits for a connection, and must not delay the others.
     await Promise.all(this.all.map(({ queue }) => commitOne(queue)));
   }
 
-  private async send(queue: MessageQueue, call: (address: string, offset: number) => Promise<void>): Promise<void> {
+  private async send(queue: MessageQueue, call: (address: string, of: GroupQueue, offset: number) => Promise<void>): Promise<void> {
     if (this.committable(queue) === undefined) return;
     const address = await this.addressOf(queue);
     // Read again after the wait: the queue may have been given up. Its new owner would be set back.
     const offset = this.committable(queue);
-    if (offset !== undefined) await call(address, offset);
+    if (offset !== undefined) await call(address, { group: this.parts.group, queue, storeMark: this.markOf(queue) }, offset);
   }
 
   private committable(queue: MessageQueue): number | undefined {

@@ -85,10 +85,12 @@ export const QueryConsumerOffset = defineCommand({
     topic: required(topic),
     queueId: required(int),
     setZeroIfNotFound: optional(boolean),
+    // An extension, as in a pull.
+    storeMark: optional(string),
     ...topicFields,
   },
   // `doneCount` is an extension, as in OffsetWrapper: it gives the lag to users who may only consume.
-  response: { offset: required(offset), doneCount: optional(offset) },
+  response: { offset: required(offset), doneCount: optional(offset), storeMark: optional(string) },
 });
 
 export const UpdateConsumerOffset = defineCommand({
@@ -102,6 +104,8 @@ export const UpdateConsumerOffset = defineCommand({
     commitOffset: required(offset),
     // An extension for the start of a new group: an offset that another member has committed meanwhile stays. Apache ignores the field.
     ifAbsent: optional(boolean),
+    // An extension, as in a pull.
+    storeMark: optional(string),
     ...topicFields,
   },
   response: {},

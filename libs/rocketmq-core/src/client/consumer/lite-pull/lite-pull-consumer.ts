@@ -419,6 +419,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
       continuity: new QueueContinuity(assigned.queue, this.parts),
       waitingInAll: () => this.queues.waitingCount,
       startOffset: () => startPosition(assigned.queue, { ...position, firstQueues: this.lifecycle.firstQueues }),
+      offsets,
       arrived: () => this.reader.queueReady(assigned),
       attempts: this.lifecycle.problems.track(assigned.queue.topic),
       calls,

@@ -8,6 +8,7 @@ import type { CallLimits, LitePullHeader, PullAnswer } from '../../instance/call
 import { LitePullLoop } from './pull-loop.js';
 import { AssignedQueue } from './assigned-queue.js';
 import { ProblemTable } from '../../problems/problem-table.js';
+import { OffsetTable } from '../../offsets/offset-table.js';
 import { subscribe } from '../subscription-table.js';
 
 const answer = (code: number, nextBeginOffset: number, body?: Buffer): PullAnswer => ({
@@ -47,6 +48,7 @@ function create(options: Partial<LitePullConsumerOptions> = {}, startOffset = ()
     subscription: (topic) => subscribe(topic, 'A', 1),
     waitingInAll: () => assigned.count,
     startOffset,
+    offsets: new OffsetTable(),
     arrived: () => (arrivals += 1),
     calls: {
       litePull: (_address, header, limits) => {

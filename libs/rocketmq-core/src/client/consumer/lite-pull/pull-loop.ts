@@ -6,6 +6,7 @@ import { unknownBroker } from '../../errors.js';
 import type { BrokerCalls, LitePullHeader } from '../../instance/calls.js';
 import type { RouteFinder } from '../../instance/route-finder.js';
 import { queueText } from '../../message-queues.js';
+import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import type { Attempts } from '../../problems/problem-table.js';
 import type { CacheAccount } from '../cache-budget.js';
 import type { PullFilter } from '../members/pull-filter.js';
@@ -37,6 +38,7 @@ export interface LitePullLoopParts {
   readonly waitingInAll: () => number;
   /** The offset at which the group continues in the queue. @throws OperationFailed */
   readonly startOffset: () => Promise<number>;
+  readonly offsets: Pick<GroupOffsets, 'markOf' | 'noteMark' | 'remove'>;
   /** The queue has new messages. */
   readonly arrived: (assigned: AssignedQueue) => void;
   readonly filter: Pick<PullFilter, 'choose' | 'review' | 'ownPart'>;
@@ -158,6 +160,7 @@ export class LitePullLoop {
     const limits = { timeoutMs: settings.consumerTimeoutMsWhenSuspend, signal: this.interruption.signal };
     const mayHold = continuity.beforePull();
     const answer = await calls.litePull(broker.address, this.header(queueOffset, subscription, mayHold), limits);
+    this.parts.offsets.noteMark(queue, answer.header.storeMark);
     const pull = { address: broker.address, queueOffset, minOffset: answer.header.minOffset };
     const outcome = await continuity.checked(pullOutcome(answer, subscription, queueOffset), pull);
     account.answered(outcome);
@@ -185,6 +188,7 @@ export class LitePullLoop {
       expressionType: subscription.type,
       maxMsgBytes: ANY_SIZE,
       bname: queue.brokerName,
+      storeMark: this.parts.offsets.markOf(queue),
     };
   }
 
@@ -196,9 +200,11 @@ export class LitePullLoop {
         'the pull offset is out of range, so the broker returned a corrected offset',
         `next offset ${outcome.nextOffset}`,
       );
-    // After a move back, the waiting messages and the consumed offset would make a commit pass messages that have not come yet.
-    if (outcome.kind === 'moved' && outcome.nextOffset < (assigned.pullOffset ?? 0)) assigned.seek(outcome.nextOffset);
-    else if (outcome.kind !== 'found') assigned.advanceTo(outcome.nextOffset);
+    // After a move back, the waiting messages and the earlier offsets would make a commit pass messages that have not come yet.
+    if (outcome.kind === 'moved' && outcome.nextOffset < (assigned.pullOffset ?? 0)) {
+      assigned.seek(outcome.nextOffset);
+      this.parts.offsets.remove(assigned.queue);
+    } else if (outcome.kind !== 'found') assigned.advanceTo(outcome.nextOffset);
     else {
       assigned.put(outcome.messages, outcome.bounds, outcome.nextOffset);
       if (outcome.messages.length > 0) arrived(assigned);

@@ -43,7 +43,7 @@ export interface PullLoopParts {
   readonly calls: Pick<BrokerCalls, 'pull'>;
   readonly table: ReplicaAddresses;
   readonly routes: Pick<RouteFinder, 'refresh'>;
-  readonly offsets: Pick<GroupOffsets, 'read' | 'advance' | 'acceptsPull'>;
+  readonly offsets: Pick<GroupOffsets, 'read' | 'advance' | 'acceptsPull' | 'markOf' | 'noteMark'>;
   readonly deliver: (messages: readonly CachedMessage[]) => void;
   /** The broker does not have the offset to pull from and named another one. The loop has ended. */
   readonly offsetMoved: (nextOffset: number) => void;
@@ -181,8 +181,10 @@ export class PullLoop {
       commitOffset: committed === 0 ? undefined : committed,
       // After a failure the broker answers at once, so that the end of the problem shows without a new message.
       isHeld: !parts.attempts.isFailing && mayHold,
+      storeMark: parts.offsets.markOf(queue),
     });
     const answer = await parts.calls.pull(broker.address, header, { timeoutMs: PULL_TIMEOUT_MS, signal: this.ending.signal });
+    parts.offsets.noteMark(queue, answer.header.storeMark);
     const pull = { address: broker.address, queueOffset: nextOffset, minOffset: answer.header.minOffset };
     const pulled = await parts.continuity.checked(pullOutcome(answer, subscription, nextOffset), pull);
     const outcome = await parts.filter.review(pulled, nextOffset, choice, {

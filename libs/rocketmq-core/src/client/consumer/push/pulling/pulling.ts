@@ -23,7 +23,7 @@ import { HeldKey } from './held-key.js';
 import type { ConsumeFigures } from '../delivery/consume-figures.js';
 import type { Consumption } from '../consumption.js';
 import type { CachedMessage, ProcessQueue } from '../delivery/process-queue.js';
-import { PullLoop } from './pull-loop.js';
+import { PullLoop, type PullLoopParts } from './pull-loop.js';
 import type { Redelivery } from '../delivery/redelivery.js';
 
 interface PullingParts {
@@ -46,6 +46,14 @@ interface PullingParts {
   readonly clock: Clock;
   readonly logger: Logger;
 }
+
+const pullOffsetsOf = ({ committable, offsets }: Consumption): PullLoopParts['offsets'] => ({
+  read: committable,
+  advance: offsets.advance.bind(offsets),
+  acceptsPull: offsets.acceptsPull?.bind(offsets),
+  markOf: offsets.markOf.bind(offsets),
+  noteMark: offsets.noteMark.bind(offsets),
+});
 
 /** The part of a push consumer that pulls its queues. */
 export class Pulling {
@@ -149,7 +157,7 @@ export class Pulling {
 
   private createPullLoop(processQueue: ProcessQueue, startOffset: number, offsetMoved: (nextOffset: number) => void): PullLoop {
     const { table, routes, clock, logger, settings } = this.parts;
-    const { committable, offsets } = this.parts.consumption;
+    const { offsets } = this.parts.consumption;
     const { queue } = processQueue;
     this.doublingBarrier?.add(queue);
     // Only this process knows where a broadcasting consumer began.
@@ -174,7 +182,7 @@ export class Pulling {
       calls: this.parts.figures.measuredPulls(this.parts.calls, queue),
       table,
       routes,
-      offsets: { read: committable, advance: offsets.advance.bind(offsets), acceptsPull: offsets.acceptsPull?.bind(offsets) },
+      offsets: pullOffsetsOf(this.parts.consumption),
       deliver: (messages: readonly CachedMessage[]) => {
         this.parts.figures.pulled(queue.topic, messages.length);
         forwarder.deliver(messages);
