@@ -169,14 +169,6 @@ describe('retention of messages that the broker owes', () => {
     await deletesFirstFile(master);
   });
 
-  it('is not held up by a timer that was switched off, and says so', async () => {
-    await send('a', { TIMER_DELAY_SEC: '3600' });
-    await fill();
-    await master.runAs('ASYNC_MASTER', { timerWheelEnable: false });
-    expect(logged(master, 'timerWheelEnable=false')).toHaveLength(1);
-    await deletesFirstFile(master);
-  });
-
   describe('on a full disk', () => {
     it('refuses sends, but delivers and replicates what it owes, which makes room', async () => {
       const slave = await set.addSlave(master);

@@ -1,9 +1,10 @@
+import { OperationFailed } from '../../base/index.js';
 import { parseDelayLevels, PropertyName, SCHEDULE_TOPIC, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
 import type { Clock, FileSystem, JsonFile, Logger, Random } from '../../runtime/index.js';
 import { encodeTimerCheckpoint, TimerFiles, type MessageStore, type TimerProgress } from '../../store/index.js';
 import type { BrokerConfig } from '../config/broker-config.js';
 import type { MessageWriter, Redirect } from '../sending/message-writer.js';
-import { stayMaxMs, type OwedScan, type SystemReader } from '../readers/owed-scan.js';
+import { OwedScan, stayMaxMs, type SystemReader } from '../readers/owed-scan.js';
 import type { QueueReader } from '../readers/queue-reader.js';
 import type { TimerFigures } from '../stats/metrics.js';
 import type { StatsTable } from '../stats/stats-table.js';
@@ -15,6 +16,7 @@ import { LevelLoop } from './level-loop.js';
 import { levelOfQueue, levelRedirect, queueOfLevel } from './level-redirect.js';
 import { LevelTable, levelFile, levelFileText, type LevelSnapshot } from './level-table.js';
 import { TimerLoop } from './timer-loop.js';
+import { hasPendingTimer } from './timer-recalls.js';
 import { congestion, tickBefore, timerRedirect } from './timer-redirect.js';
 
 export interface DelayedDeliveryOptions {
@@ -94,14 +96,12 @@ export class DelayedDelivery implements SystemReader {
       rollWindowSlots,
       slotsTotal: options.timerWheelSlots,
     });
-    const timer = {
-      ...options,
-      files: this.timerFiles,
-      counts: this.timerCounts,
-      precisionMs,
-      flushIntervalMs: config.timerFlushIntervalMs,
-    };
-    this.timer = config.timerWheelEnable ? new TimerLoop(timer) : undefined;
+    this.timer = config.timerWheelEnable ? this.newTimer() : undefined;
+  }
+
+  private newTimer(): TimerLoop {
+    const { timerPrecisionMs: precisionMs, timerFlushIntervalMs: flushIntervalMs } = this.options.config;
+    return new TimerLoop({ ...this.options, files: this.timerFiles, counts: this.timerCounts, precisionMs, flushIntervalMs });
   }
 
   private newLevelSaver(): TableSaver {
@@ -242,16 +242,22 @@ export class DelayedDelivery implements SystemReader {
   start(): void {
     this.levelLoop.start();
     this.timer?.start();
-    this.warnOfIdleTimer();
   }
 
-  private warnOfIdleTimer(): void {
-    const { store, logger } = this.options;
+  /** For a master, before anything is appended. @throws OperationFailed `refused` if the timer is off although messages wait in it */
+  async refuseStrandedTimers(): Promise<void> {
+    const { store, reader } = this.options;
     if (this.timer !== undefined || store.maxQueueOffset(TIMER_TOPIC, 0) === store.minQueueOffset(TIMER_TOPIC, 0)) return;
-    logger.log(
-      'warn',
-      'timerWheelEnable=false: pending timer messages will not be delivered, and will be deleted when their retention time expires',
-      {},
+    const timer = this.newTimer();
+    try {
+      timer.open(store.completeBeforeMs);
+      if (!(await hasPendingTimer(() => timer.owed(new OwedScan(reader, Infinity, new AbortController().signal))))) return;
+    } finally {
+      await timer.stop();
+    }
+    throw new OperationFailed(
+      'refused',
+      'timer messages are pending, and timerWheelEnable=false would never deliver them: keep timerWheelEnable=true until they have been delivered or recalled',
     );
   }
 

@@ -32,3 +32,11 @@ export async function hasIndexedRecall(message: MessageExt, store: Pick<MessageS
   const ofSameTick = (await indexedRecords(key, store)).filter(({ properties }) => properties.get(PropertyName.TIMER_OUT_MS) === outMs);
   return isRecalled(message, new Set(ofSameTick.filter(isRecall).map(targetOf)));
 }
+
+/** Whether the timer would deliver any of the messages that wait in it. @throws OperationFailed `io` */
+export async function hasPendingTimer(waiting: () => AsyncIterable<MessageExt>): Promise<boolean> {
+  const recalled = new Set<string>();
+  for await (const message of waiting()) if (isRecall(message)) recalled.add(targetOf(message));
+  for await (const message of waiting()) if (!isRecall(message) && !isRecalled(message, recalled)) return true;
+  return false;
+}

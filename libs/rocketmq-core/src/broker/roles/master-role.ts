@@ -11,6 +11,7 @@ import { callsTo, membersOf, type Call } from './replica-calls.js';
 import { RoleFile } from './role-file.js';
 import type { RoleParts } from './role-parts.js';
 import type { Role, Stage, TableChange } from './role.js';
+import { refuseStoreOfSet } from './store-of-set.js';
 
 /** At a stop, slaves have this long for the rest of the log, with the last messages that the broker writes itself. */
 const LAST_WRITES_MS = 1000;
@@ -73,6 +74,7 @@ export class MasterRole implements Role {
       { name: 'replica set metadata', start: () => this.takeOverTables(), stop: () => this.endCalls() },
       { name: 'replication', start: () => this.startLink(), stop: () => this.drainAndStopLink() },
       { name: 'delayed messages', start: () => delays.open(), stop: () => delays.stop() },
+      { name: 'disabled timer', start: () => delays.refuseStrandedTimers(), stop: () => undefined },
       { name: 'positions', start: () => reconcileAll(this.parts.readers).catch(logUnsaved), stop: () => undefined },
       { name: 'delayed delivery', start: () => delays.start(), stop: () => undefined },
       { name: 'transactions', start: () => transactions.start(), stop: () => transactions.stop() },
@@ -121,7 +123,7 @@ export class MasterRole implements Role {
 
   private async takeOverTables(): Promise<void> {
     const { parts, roleFile } = this;
-    this.warnOfLeftSet();
+    if (parts.assignment === undefined) refuseStoreOfSet(parts.root, parts);
     roleFile.load();
     if (roleFile.role === undefined) return;
     if (roleFile.role === 'slave') await fitTablesToLog(parts);
@@ -133,19 +135,6 @@ export class MasterRole implements Role {
     // Before the server opens: from then on slaves replace their offsets by those of this broker.
     await this.withSlaves('failed to read the consumer offsets from the slaves, so some messages may be redelivered', async (call) =>
       mergeOffsets(parts, parseOffsets((await call(GetAllConsumerOffset, {})).body)),
-    );
-  }
-
-  /** A master with a fixed role begins no epoch, so its set would take its messages for the unconfirmed end of an old one. */
-  private warnOfLeftSet(): void {
-    const { assignment, files, root, logger } = this.parts;
-    if (assignment !== undefined || !files.existsSync(`${root}/epochFileCheckpoint`)) return;
-    logger.log(
-      'warn',
-      'this store belongs to a replica set with controllers, but enableControllerMode is off: the messages that this broker accepts now will be lost if it rejoins the set under another master',
-      {
-        remedy: `set enableControllerMode=true. If the broker has left its set for good, delete brokerIdentity and epochFileCheckpoint* in ${root}`,
-      },
     );
   }
 
