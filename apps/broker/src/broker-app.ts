@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { withStatedCopies } from 'rocketmq-core/internal/broker';
 import { runProgram, type ProcessDoor } from 'rocketmq-core/internal/service';
 import {
   brokerAppSettings,
@@ -19,6 +20,7 @@ export function runBroker(door: ProcessDoor, runtime: BrokerRuntime = {}): Promi
       table: brokerAppSettings,
       readCommandLine: (process) => readCommandLine(brokerAppSettings, process, new URL('../package.json', import.meta.url)),
       readFile: (path) => readFileSync(path),
+      complete: withStatedCopies,
       problem: brokerProblem,
       openLogger,
       build: (settings, logger, isGiven) =>

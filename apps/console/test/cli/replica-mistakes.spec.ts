@@ -72,10 +72,17 @@ describe("an operator's mistake in a replica set", () => {
     expect(await bed.watch.inSync(2)).toMatchObject({ masterAddress: old.address });
   });
 
-  it('causes a warning when a member starts as a single broker', async () => {
+  it('is refused when a member starts as a single broker', async () => {
     await (await startMaster()).stop(0);
-    const single = await bed.single('a', {}, { logger });
-    expect(single.health().status).toBe('up');
-    expect(warnings).toContainEqual(expect.stringContaining('will be lost if it rejoins the set'));
+    await expect(bed.single('a', {})).rejects.toThrow('Set enableControllerMode=true');
+  });
+
+  it('acknowledges nothing with one copy when only inSyncReplicas asks for two', async () => {
+    const master = await bed.replica('a', { minInSyncReplicas: 1, inSyncReplicas: 2 });
+    const reason = () => JSON.stringify(master.readiness());
+    await until('the master awaits a slave', reason, (text) => text.includes('fewer than minInSyncReplicas=2'));
+    await bed.replica('b', {});
+    await bed.watch.inSync(2);
+    await until('the master is ready', reason, (text) => text.includes('"up"'));
   });
 });

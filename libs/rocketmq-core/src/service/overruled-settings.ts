@@ -4,16 +4,11 @@ type Values = Readonly<Record<string, unknown>>;
 /** @returns why the value of a setting is not kept; undefined when it is */
 type Rule = (value: number, values: Values, isGiven: (key: string) => boolean) => string | undefined;
 
-/** A slave with a fixed role acknowledges nothing, and often has the file of its master. */
-const copiesRule: Rule = (copies, { enableControllerMode, brokerRole, inSyncReplicas, minInSyncReplicas }) => {
-  if (enableControllerMode === true)
-    return copies > Number(minInSyncReplicas)
-      ? `in controller mode, only minInSyncReplicas=${Number(minInSyncReplicas)} applies`
-      : undefined;
-  if (brokerRole === 'SYNC_MASTER')
-    return copies > Number(inSyncReplicas) ? `with fixed roles, only inSyncReplicas=${Number(inSyncReplicas)} applies` : undefined;
-  return brokerRole === 'ASYNC_MASTER' && copies > 1 ? 'an ASYNC_MASTER does not wait for slaves. Set brokerRole=SYNC_MASTER' : undefined;
-};
+/** An ASYNC_MASTER is also the role of a single broker, and Apache's files combine it with these keys, so it must still start. */
+const copiesRule: Rule = (copies, { enableControllerMode, brokerRole }) =>
+  enableControllerMode !== true && brokerRole === 'ASYNC_MASTER' && copies > 1
+    ? 'an ASYNC_MASTER does not wait for slaves. Set brokerRole=SYNC_MASTER'
+    : undefined;
 
 const rules: Readonly<Record<string, Rule>> = {
   inSyncReplicas: copiesRule,

@@ -34,6 +34,8 @@ export interface Program<T extends SettingTable> {
   readonly readCommandLine: (door: ProcessDoor) => CommandLine;
   /** @returns text, or bytes in any encoding that `readSettingsFile` knows. @throws Error when the file cannot be read */
   readonly readFile: (path: string) => string | Uint8Array;
+  /** Derives the settings that depend on which others the operator has set. */
+  readonly complete?: (settings: SettingsOf<T>, isGiven: (key: string) => boolean) => SettingsOf<T>;
   /** @returns why the settings contradict each other, or undefined */
   readonly problem: (settings: SettingsOf<T>) => string | undefined;
   readonly openLogger: (settings: SettingsOf<T>, door: ProcessDoor) => Promise<Logger>;
@@ -114,7 +116,7 @@ type Settings<T extends SettingTable> =
   | { readonly kind: 'refused'; readonly message: string };
 
 function readSettings<T extends SettingTable>(
-  { table, readFile, problem }: Pick<Program<T>, 'table' | 'readFile' | 'problem'>,
+  { table, readFile, complete, problem }: Pick<Program<T>, 'table' | 'readFile' | 'complete' | 'problem'>,
   { env, prefix }: Pick<SettingSources, 'env' | 'prefix'>,
   { file, flags }: CommandLine & { kind: 'run' },
 ): Settings<T> {
@@ -124,12 +126,13 @@ function readSettings<T extends SettingTable>(
   } catch (error) {
     return { kind: 'refused', message: `failed to read the configuration file: ${messageOf(error)}` };
   }
-  const { values, given } = collected;
+  const isGiven = (key: string) => collected.given.has(key);
+  const values = complete?.(collected.values, isGiven) ?? collected.values;
   const { refusals, warnings } = reviewSettings(table, collected);
   const problems = [...collected.problems, ...refusals];
   if (problems.length > 0) return { kind: 'refused', message: `these settings are invalid:\n  ${problems.join('\n  ')}` };
   const message = problem(values);
-  return message === undefined ? { kind: 'settings', values, warnings, isGiven: (key) => given.has(key) } : { kind: 'refused', message };
+  return message === undefined ? { kind: 'settings', values, warnings, isGiven } : { kind: 'refused', message };
 }
 
 /** Apache starts with TLS options whose files are missing, so only those that demand TLS end the start. */

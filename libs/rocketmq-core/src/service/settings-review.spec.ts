@@ -112,8 +112,6 @@ describe('a setting whose promise does not hold', () => {
   };
 
   it.each([
-    ['inSyncReplicas=3 enableControllerMode=true', 'only minInSyncReplicas=2 applies'],
-    ['minInSyncReplicas=3 brokerRole=SYNC_MASTER', 'only inSyncReplicas=2 applies'],
     ['inSyncReplicas=2', 'an ASYNC_MASTER does not wait for slaves'],
     ['diskSpaceCleanForciblyRatio=70', 'only with cleanFileForciblyEnable=true'],
     ['maxMessageSize=33554432', 'limited to 16777216 bytes'],
@@ -124,7 +122,8 @@ describe('a setting whose promise does not hold', () => {
   });
 
   it.each([
-    'inSyncReplicas=3 minInSyncReplicas=3 enableControllerMode=true',
+    'inSyncReplicas=3 enableControllerMode=true',
+    'minInSyncReplicas=3 brokerRole=SYNC_MASTER',
     'inSyncReplicas=3 minInSyncReplicas=1 brokerRole=SYNC_MASTER',
     'inSyncReplicas=3 brokerRole=SLAVE',
     'inSyncReplicas=1 minInSyncReplicas=1',

@@ -30,7 +30,7 @@ const linkSettings = {
   haMaxGapNotInSync: int(256 * MIB, 'Replication lag at which a SYNC_MASTER no longer considers a slave to be in sync.', bytes),
   inSyncReplicas: int(
     2,
-    'Number of brokers, including the master, that must have a message before a SYNC_MASTER acknowledges it. The default in Apache RocketMQ is 1.',
+    'Number of brokers, including the master, that must have a message before a SYNC_MASTER acknowledges it. If minInSyncReplicas is set to a higher number, that applies. The default in Apache RocketMQ is 1.',
     { correct: clampedTo(1) },
   ),
   slaveTimeout: int(
@@ -57,7 +57,7 @@ const controllerModeSettings = {
   ),
   minInSyncReplicas: int(
     2,
-    'Minimum number of replicas, including the master, that must be in sync for the broker to accept messages in controller mode. The default in Apache RocketMQ is 1.',
+    'Minimum number of replicas, including the master, that must be in sync for the broker to accept messages in controller mode. If inSyncReplicas is set to a higher number, that applies. The default in Apache RocketMQ is 1.',
     { correct: clampedTo(1) },
   ),
   haMaxTimeSlaveNotCatchup: int(
