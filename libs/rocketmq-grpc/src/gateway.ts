@@ -42,9 +42,8 @@ export class Gateway {
     const gateway = new Gateway(options, settings);
     const server = createServer({ noDelay: true }, (socket) => gateway.accept(socket));
     try {
-      gateway.listener = await bind(server, endpoint, (error) =>
-        logger.log('error', "the gRPC port's listening socket failed", { error: error.message }),
-      );
+      const onError = (error: Error) => logger.log('error', "the gRPC port's listening socket failed", { error: error.message });
+      gateway.listener = await bind(server, endpoint, onError, 'grpcServerPort');
       return gateway;
     } catch (error) {
       if (!isDefault) throw error;

@@ -132,6 +132,7 @@ export class Controller {
     return new RemotingServer({
       host: this.config.bindAddress,
       port: this.self.port,
+      portSetting: 'controllerDLegerPeers',
       clock,
       logger,
       network,

@@ -21,6 +21,8 @@ export interface RemotingServerOptions {
   readonly host: string;
   /** 0 lets the operating system choose. */
   readonly port: number;
+  /** The setting that an error about the port names. */
+  readonly portSetting?: string;
   readonly routes: readonly Route[];
   readonly clock: Clock;
   readonly logger: Logger;
@@ -77,10 +79,10 @@ export class RemotingServer {
    */
   async start(): Promise<{ readonly host: string; readonly port: number }> {
     assert(this.listener === undefined && this.stopping === undefined, 'a server can be started only once');
-    const { host, port, logger, clock, tls, network = systemNetwork } = this.options;
+    const { host, port, portSetting, logger, clock, tls, network = systemNetwork } = this.options;
     const onStream = (stream: ByteStream) => this.accept(stream);
     const onError = (error: Error) => logger.log('error', 'the listening socket failed', { host, port, error: error.message });
-    const listener = await network.listen({ host, port }, { onStream, onError, clock, tls });
+    const listener = await network.listen({ host, port }, { onStream, onError, clock, tls, portSetting });
     this.listener = listener;
     return { host: listener.host, port: listener.port };
   }

@@ -51,7 +51,8 @@ export class HaMaster {
     const host = config.bindAddress;
     const onError = (error: Error) => logger.log('error', "the HA port's listening socket failed", { host, port, error: error.message });
     this.confirmClassic();
-    this.listener = await network.listen({ host, port }, { onStream: (stream) => this.accept(stream), onError, clock, tls: this.tls });
+    const options = { onError, clock, tls: this.tls, portSetting: 'haListenPort' };
+    this.listener = await network.listen({ host, port }, { ...options, onStream: (stream) => this.accept(stream) });
     this.tls?.start();
     return { host, port: this.listener.port };
   }

@@ -18,6 +18,8 @@ export interface ListenOptions {
   readonly clock: Clock;
   /** Default: plain connections only. */
   readonly tls: TlsServer | undefined;
+  /** The setting that an error about the port names. */
+  readonly portSetting?: string | undefined;
 }
 
 const BACKLOG = 1024;
@@ -51,7 +53,7 @@ class LeftSockets {
  * Port 0 lets the operating system choose a port.
  * @throws OperationFailed with reason `io` when the address cannot be bound
  */
-export function listen(endpoint: Endpoint, { onStream, onError, clock, tls }: ListenOptions): Promise<Listener> {
+export function listen(endpoint: Endpoint, { onStream, onError, clock, tls, portSetting }: ListenOptions): Promise<Listener> {
   const left = new LeftSockets(clock);
   const server: Server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => {
     // The socket may fail before the stream listens to it. An error without a listener would end the process.
@@ -61,13 +63,22 @@ export function listen(endpoint: Endpoint, { onStream, onError, clock, tls }: Li
     if (stream === undefined) socket.destroy();
     else onStream(stream);
   });
-  return bind(server, endpoint, onError);
+  return bind(server, endpoint, onError, portSetting);
+}
+
+function remedyFor({ code }: NodeJS.ErrnoException, portSetting: string | undefined): string {
+  if (portSetting === undefined) return '';
+  if (code === 'EADDRINUSE') return `. Free that port, or change ${portSetting}`;
+  if (code === 'EACCES') return `. This account may not use that port, so change ${portSetting}`;
+  return code === 'EADDRNOTAVAIL' || code === 'ENOTFOUND' ? '. Set bindAddress to an address of this machine' : '';
 }
 
 /** @throws OperationFailed as `listen` */
-export function bind(server: Server, { host, port }: Endpoint, onError: ListenOptions['onError']): Promise<Listener> {
+export function bind(server: Server, { host, port }: Endpoint, onError: ListenOptions['onError'], portSetting?: string): Promise<Listener> {
   return new Promise((resolve, reject) => {
-    server.once('error', (cause) => reject(new OperationFailed('io', `cannot listen on ${host}:${port}: ${cause.message}`, { cause })));
+    server.once('error', (cause) =>
+      reject(new OperationFailed('io', `cannot listen on ${host}:${port}: ${cause.message}${remedyFor(cause, portSetting)}`, { cause })),
+    );
     server.once('listening', () => {
       server.removeAllListeners('error');
       server.on('error', onError);
