@@ -1,13 +1,15 @@
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
+import { hostname, networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runServe } from 'rocketmq-server/internal/serve';
 import { bySql, ClientInstance, type ClientOptions } from 'rocketmq-core/client';
 import type { ProcessDoor } from 'rocketmq-core/internal/service';
 import { eventually, freeListenPort, ScriptedProcess } from 'rocketmq-core/internal/testing';
+import { NameServer } from 'rocketmq-core/namesrv';
 import { generate } from 'selfsigned';
+import { itOnLinux } from '../../../../libs/rocketmq-core/test/kit/conditions.js';
 import { runBroker } from '../../../broker/src/broker-app.js';
 import { startConsole } from '../../src/server/index.js';
 import { ApiClient } from '../server/api-client.js';
@@ -169,10 +171,51 @@ describe('rocketmq serve', () => {
     expect(JSON.stringify(await new ApiClient(url).call('GET topics'))).toContain('TBW102');
   });
 
-  it('warns when namesrvAddr leaves out its own name server', async () => {
-    const { process } = await launch([], { env: { NAMESRV_ADDR: `127.0.0.1:${await freeListenPort()}` } });
-    await process.printed('does not include the name server of this process');
-    expect(process.lines[0]).toMatchObject({ level: 'warn', msg: expect.stringContaining('remove namesrvAddr') as string });
+  describe('beside the name server of another cluster, which has the same port', () => {
+    let other: NameServer;
+    beforeEach(async () => {
+      other = new NameServer({ config: { bindAddress: '127.0.0.2', listenPort: namesrvPort } });
+      cleanUps.push(() => other.stop(0));
+      await other.start();
+    });
+    const brokersAt = async (address: string) => (await (await connect({ namesrvAddr: address })).client.admin().cluster.brokers()).length;
+
+    itOnLinux.each(['file', 'variable'])('refuses to start if the %s names only that server', async (source) => {
+      const { process, end } = await (source === 'file'
+        ? launch([`namesrvAddr=${other.address}`])
+        : launch([], { env: { NAMESRV_ADDR: other.address } }));
+      expect([await end, process.stderr]).toEqual([1, expect.stringMatching(`names ${other.address}, .*joinOtherNameServers=true`)]);
+      expect(await brokersAt(other.address)).toBe(0);
+    });
+
+    itOnLinux.each([
+      ['is told to join it', () => [`namesrvAddr=${other.address}`, 'joinOtherNameServers=true']],
+      ['lists both', () => [`namesrvAddr=${other.address};localhost:${namesrvPort}`]],
+      [
+        'lists its own by an address that leads nowhere',
+        () => ['brokerIP1=127.0.0.3', `namesrvAddr=127.0.0.3:${namesrvPort};${other.address}`],
+      ],
+    ])('registers with both name servers if it %s', async (_, lines) => {
+      const { warnings } = await start(lines());
+      await eventually(async () => (await brokersAt(namesrvAddr)) + (await brokersAt(other.address)) === 2);
+      expect(warnings().filter((text) => !String(text).includes('advertises'))).toEqual([]);
+    });
+  });
+
+  it('refuses a name server on another port of this machine', async () => {
+    const { process, end } = await launch([], { env: { NAMESRV_ADDR: `127.0.0.1:${await freeListenPort()}` } });
+    expect([await end, process.stderr]).toEqual([1, expect.stringContaining('remove the setting and unset the variable')]);
+  });
+
+  const ownIps = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.filter(({ family }) => family === 'IPv4'));
+  it.each([
+    ['its host name', hostname()],
+    ['localhost', 'localhost'],
+    ['its last address', ownIps.at(-1)?.address],
+  ])('is a whole system if NAMESRV_ADDR names this machine by %s', async (_, host) => {
+    const { warnings } = await start([], { env: { NAMESRV_ADDR: `${host}:${namesrvPort}` } });
+    const { producer } = await connect();
+    expect([(await producer.send({ topic: 'orders', body: 'x' })).status, warnings()]).toEqual(['SEND_OK', []]);
   });
 
   it('prints its own name in the help, and its own defaults with -p', async () => {
@@ -195,13 +238,39 @@ describe('rocketmq serve', () => {
     expect([await end, process.stderr]).toEqual([code, expect.stringContaining(remedy)]);
   });
 
-  it.each(['consolePort', 'namesrvPort'])('names the port when its %s is in use, and frees the store', async (key) => {
+  it.each([
+    ['grpcServerPort', 'consolePort'],
+    ['namesrvPort', 'listenPort'],
+    ['managementPort', 'consolePort'],
+  ])('names both settings if %s and %s have the same port', async (one, other) => {
+    const port = await freeListenPort();
+    const { process, end } = await launch([`${one}=${port}`, `${other}=${port}`]);
+    expect([await end, process.stderr]).toEqual([1, expect.stringContaining(`${one} and ${other} are both ${port}`)]);
+  });
+
+  itOnLinux('accepts the same port on two addresses', async () => {
+    const { console: url } = await start(['consoleAddress=127.0.0.2', `consolePort=${namesrvPort}`]);
+    expect(url).toBe(`http://127.0.0.2:${namesrvPort}/`);
+  });
+
+  it.each([
+    ['minInSyncReplicas=3 brokerRole=SYNC_MASTER', 3],
+    ['inSyncReplicas=1 brokerRole=SYNC_MASTER', 1],
+    ['inSyncReplicas=2 minInSyncReplicas=1 enableControllerMode=true', 2],
+    ['minInSyncReplicas=1 enableControllerMode=true', 1],
+  ])('applies the higher of the stated numbers of copies in %s', async (lines, copies) => {
+    const { process, end } = await launch(lines.split(' '), { flags: ['-p'] });
+    expect([await end, process.stderr, process.stdout.match(/(?<=nSyncReplicas=)\d+/g)]).toEqual([0, '', [`${copies}`, `${copies}`]]);
+  });
+
+  const PORT_SETTINGS = ['consolePort', 'namesrvPort', 'haListenPort', 'grpcServerPort', 'managementPort'];
+  it.each(PORT_SETTINGS)('names the setting when its %s is in use, and frees the store', async (key) => {
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
     cleanUps.push(() => once(server.close(), 'close'));
     const { port } = server.address() as AddressInfo;
-    const { process, end } = await launch([`${key}=${port}`]);
-    expect([await end, process.stderr]).toEqual([1, expect.stringMatching(`^rocketmq serve cannot start: .*:${port}`)]);
+    const { process, end } = await launch([`${key}=${port}`, ...(key === 'haListenPort' ? ['brokerRole=SYNC_MASTER'] : [])]);
+    expect([await end, process.stderr]).toEqual([1, expect.stringMatching(`^rocketmq serve cannot start: .*:${port}.* ${key}`)]);
     expect(await start(['consolePort=-1'])).not.toHaveProperty('console');
   });
 });

@@ -1,26 +1,8 @@
-import { lookup } from 'node:dns/promises';
-import { BlockList, isIPv6 } from 'node:net';
-import { networkInterfaces } from 'node:os';
 import type { Logger } from 'rocketmq-core/internal/runtime';
 import type { BrokerAppSettings } from './broker-settings.js';
+import { externalIps, includesIp, ipsOf, isLoopbackIp, WILDCARDS } from './ip-addresses.js';
 
 type Settings = Pick<BrokerAppSettings, 'bindAddress' | 'namesrvAddr' | 'namesrvEndpoint'>;
-
-const familyOf = (ip: string) => (isIPv6(ip) ? 'ipv6' : 'ipv4');
-
-function includes(ips: readonly string[], ip: string): boolean {
-  const list = new BlockList();
-  for (const one of ips) list.addAddress(one, familyOf(one));
-  return list.check(ip, familyOf(ip));
-}
-
-const isLoopback = (ip: string) => ip.startsWith('127.') || includes(['::1'], ip);
-const ipsOf = async (host: string) => (await lookup(host, { all: true }).catch(() => [])).map(({ address }) => address);
-
-const externalIps = (): string[] =>
-  Object.values(networkInterfaces()).flatMap((addresses = []) =>
-    addresses.filter(({ internal }) => !internal).map(({ address }) => address),
-  );
 
 /**
  * An address that belongs to no interface of this machine is usually translated by a router or a container engine. Those can reach any address of
@@ -29,8 +11,8 @@ const externalIps = (): string[] =>
 async function isClosed(advertisedHost: string, bindAddress: string): Promise<boolean> {
   const [advertised, bound] = await Promise.all([ipsOf(advertisedHost), ipsOf(bindAddress)]);
   if (advertised.length === 0 || bound.length === 0) return false;
-  if (bound.some((ip) => includes(['0.0.0.0', '::', ...advertised], ip))) return false;
-  return bound.every(isLoopback) || advertised.every((ip) => includes(externalIps(), ip));
+  if (bound.some((ip) => includesIp([...WILDCARDS, ...advertised], ip))) return false;
+  return bound.every(isLoopbackIp) || advertised.every((ip) => includesIp(externalIps(), ip));
 }
 
 /**

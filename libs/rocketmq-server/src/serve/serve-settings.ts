@@ -1,6 +1,6 @@
 import { isLoopback } from 'rocketmq-core/internal/remoting';
 import { applicationFeatures } from 'rocketmq-core/internal/service';
-import { int, text, type SettingsOf } from 'rocketmq-core/internal/base';
+import { bool, int, text, type SettingsOf } from 'rocketmq-core/internal/base';
 import { brokerAppSettings, brokerProblem, withFallbacks } from '../broker/index.js';
 
 const PORT_MAX = 65_535;
@@ -8,6 +8,10 @@ const PORT_MAX = 65_535;
 /** The settings that only `rocketmq serve` has. */
 const ownSettings = {
   namesrvPort: int(9876, 'Port of the name server, which listens on bindAddress.', { min: 1, max: PORT_MAX }),
+  joinOtherNameServers: bool(
+    false,
+    'Whether the broker may join the cluster of a namesrvAddr that does not include the name server of this process. Otherwise such a list is refused.',
+  ),
   consoleAddress: text(
     '127.0.0.1',
     'IP address on which the console is served over plain HTTP. An address that other machines can reach requires authenticationEnabled=true or allowAnonymous=true.',
@@ -27,7 +31,7 @@ export const serveSettings = {
   ...withFallbacks(brokerAppSettings, { ...applicationFeatures, flushDiskType: 'SYNC_FLUSH', enableInnerNamesrv: true }),
   namesrvAddr: {
     ...brokerAppSettings.namesrvAddr,
-    doc: 'Addresses of the name servers, including the one in this process, separated by semicolons. If empty, only that one is used.',
+    doc: 'Addresses of the name servers, including the one in this process, separated by semicolons. The broker always registers with that one.',
   },
 };
 export type ServeSettings = SettingsOf<typeof serveSettings>;
