@@ -173,15 +173,6 @@ describe('receiving by gRPC', () => {
     expect(attemptsOf(await client.take(1, name, name))).toEqual([attempt]);
   });
 
-  it.each([
-    ['resource', { resourceNamespace: 'resource' }, {}],
-    ['header', {}, { 'x-mq-namespace': 'header' }],
-  ])('warns once that the namespace in a %s has no effect', async (namespace, resource, headers) => {
-    const sdk = bed.client(undefined, headers);
-    for (const name of 'ab') await sdk.call('QueryRoute', { topic: { name, ...resource } });
-    expect(bed.logged.filter((line) => line.includes(`"namespace":"${namespace}"`))).toHaveLength(1);
-  });
-
   it('hands back a message that was popped for a cancelled call', async () => {
     await bed.createTopic('cancelled');
     (await held(client, 'cancelled')).stream.close(8);

@@ -7,6 +7,7 @@ export interface DevFlags {
   readonly namesrvPort: number;
   readonly brokerPort: number;
   readonly grpcPort?: number;
+  readonly grpcNamespace?: string;
   readonly consolePort: number;
   readonly managementPort?: number;
   readonly hosted?: number;
@@ -60,6 +61,7 @@ export const devCommand = (): Command =>
     )
     .optionsGroup('Data:')
     .addOption(option('dataDir', { ...name, placeholder: 'folder' }, 'the data directory (default: ~/.rocketmq/dev)'))
+    .addOption(option('grpcNamespace', name, 'the one namespace that the 5.x SDKs may use with plain names of topics and groups'))
     .addOption(new Option('--temporary', 'start with no data, and delete the data on exit').conflicts('dataDir'))
     .optionsGroup('Access from containers and other machines:')
     .addOption(option('host', host, 'the address to listen on').default('127.0.0.1'))

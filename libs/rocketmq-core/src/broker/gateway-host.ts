@@ -21,7 +21,7 @@ export interface GatewayHost {
 interface LocalBroker {
   topic(name: string): TopicConfig | undefined;
   /** Creates the group where `autoCreateSubscriptionGroup` allows it. */
-  group(name: string): SubscriptionGroupConfig | undefined;
+  group(name: string, createOrderly?: boolean): SubscriptionGroupConfig | undefined;
   /** A remoting connection to this broker that seems to come from `clientAddress`. It closes at once when the broker has stopped. */
   connect(clientAddress: HostAddress): ByteStream;
 }
@@ -39,7 +39,7 @@ export function gatewayHostOf(
     access: access.control,
     local: {
       topic: (name) => tables.topics.find(name),
-      group: (name) => tables.groups.resolve(name),
+      group: (name, createOrderly) => tables.groups.resolve(name, createOrderly),
       connect: (clientAddress) => server.connect(clientAddress, address.identity.storeHost),
     },
   };

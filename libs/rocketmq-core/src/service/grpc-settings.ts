@@ -1,4 +1,4 @@
-import { bool, int, type SettingsOf } from '../base/index.js';
+import { bool, int, text, type SettingsOf } from '../base/index.js';
 import { GRPC_AT_REMOTING_PORT } from '../remoting/index.js';
 import type { Logger } from '../runtime/index.js';
 
@@ -8,6 +8,10 @@ export const grpcSettings = {
     8081,
     'gRPC port for the 5.x SDKs. A value of 0 selects any free port. By contrast, -1 disables gRPC. If this setting is omitted, the default port is opened only if it is free and bindAddress is a loopback address.',
     { min: -1, max: 65_535 },
+  ),
+  grpcNamespace: text(
+    '',
+    'The one namespace in which gRPC clients may use topics and groups under their plain names. Clients in any other namespace must begin these names with their namespace and %. Apache RocketMQ does not have this setting.',
   ),
   enableTopicMessageTypeCheck: bool(true, 'Whether a topic with the attribute message.type rejects gRPC messages of other types.'),
   minInvisibleTimeMillsForRecv: int(10_000, 'Minimum invisible time that a simple consumer may request.', { unit: 'ms', min: 0 }),

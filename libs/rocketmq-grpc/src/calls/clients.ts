@@ -1,4 +1,3 @@
-import type { Need } from 'rocketmq-core/internal/auth';
 import type { Client } from '../clients/client.js';
 import { retryPolicyOf } from '../clients/retry-policy.js';
 import { ClientType, Code } from '../wire/enums.js';
@@ -7,14 +6,16 @@ import type { Decoded, Encodable } from '../wire/schema.js';
 import { OK, refuse } from '../wire/status.js';
 import { millisOf, timeOf } from '../wire/times.js';
 import { isStillLoggedIn } from './login.js';
-import { type CallParts, type Method, onGroup, onTopic, unary } from './method.js';
+import { type CallParts, type Method, type NamedNeed, onGroup, onTopic, unary } from './method.js';
 import { BATCH_SIZE_MAX } from './receive.js';
 
 type Settings = Decoded<'Settings'>;
 
-const onGroupIfAny = ({ group }: { readonly group: Decoded<'Resource'> | null }): Need[] => (group?.name ? [onGroup(group)] : []);
+const UNDECIDED_GROUP = { consumeMessageOrderly: false, retryMaxTimes: 16, groupRetryPolicy: { type: 'CUSTOMIZED' } } as const;
 
-function needsOf({ publishing, subscription, clientType }: Settings): Need[] {
+const onGroupIfAny = ({ group }: { readonly group: Decoded<'Resource'> | null }): NamedNeed[] => (group?.name ? [onGroup(group)] : []);
+
+function needsOf({ publishing, subscription, clientType }: Settings): NamedNeed[] {
   if (clientType === ClientType.LITE_PUSH_CONSUMER || clientType === ClientType.LITE_SIMPLE_CONSUMER)
     refuse(Code.NOT_IMPLEMENTED, 'lite topics are not supported');
   if (subscription !== null)
@@ -37,6 +38,7 @@ function producerSettings(topics: readonly Decoded<'Resource'>[], client: Client
 
 async function consumerSettings(
   { group, subscriptions }: Decoded<'Subscription'>,
+  clientType: Settings['clientType'],
   client: Client,
   { cluster, settings }: CallParts,
 ): Promise<Encodable<'Settings'>> {
@@ -44,7 +46,13 @@ async function consumerSettings(
   const filters = subscriptions.map(({ topic, expression }) => filterOf(topicOf(topic), expression));
   // A missing topic is reported by its route.
   const route = filters[0] && (await cluster.route(filters[0].topic).catch(() => undefined));
-  const config = await cluster.group(groupOf(group), route);
+  await membership.prepareGroup(
+    groupOf(group),
+    filters.map(({ topic }) => topic),
+  );
+  // A simple consumer may subscribe after its start. It uses no setting of its group, so its first receive can create the group.
+  const isUndecided = filters.length === 0 && clientType === ClientType.SIMPLE_CONSUMER && cluster.host.config.autoCreateSubscriptionGroup;
+  const config = isUndecided ? UNDECIDED_GROUP : await cluster.group(groupOf(group), route);
   membership.subscriptions.clear();
   for (const filter of filters) membership.subscribe(groupOf(group), filter);
   const longPollingTimeout = timeOf(settings.grpcClientConsumerMaxLongPollingTimeoutMillis);
@@ -64,7 +72,7 @@ const Telemetry: Method<'TelemetryCommand'> = {
     const added =
       subscription === null
         ? producerSettings(publishing?.topics ?? [], client, parts)
-        : await consumerSettings(subscription, client, parts);
+        : await consumerSettings(subscription, clientType, client, parts);
     await client.membership.announceIfDue(true);
     client.requestTimeoutMs = millisOf(requestTimeout) ?? client.requestTimeoutMs;
     const settings = { clientType, accessPoint, requestTimeout, userAgent, metric: { on: false }, ...added };

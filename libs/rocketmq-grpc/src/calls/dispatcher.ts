@@ -13,6 +13,7 @@ import { clientMethods } from './clients.js';
 import { Health, isHealthPath } from './health.js';
 import { authenticate, authorize } from './login.js';
 import type { CallParts, Method } from './method.js';
+import { checkNamespaces } from './namespaces.js';
 import { ReceiveMessage } from './receive.js';
 import { routeMethods } from './routes.js';
 import { sendMethods } from './sending.js';
@@ -79,9 +80,11 @@ export class Dispatcher {
   }
 
   private serveRequest(method: Method<MessageName>, bytes: Buffer, call: Call, identity: ClientIdentity): Promise<void> {
-    const { codec, cluster, clients } = this.parts;
+    const { codec, cluster, clients, settings } = this.parts;
     const request = codec.decode(method.request, bytes);
-    authorize(identity, method.needs(request), cluster.host);
+    const needs = method.needs(request);
+    checkNamespaces(needs, call, settings);
+    authorize(identity, needs, cluster.host);
     const client = clients.clientOf(identity, call.channel);
     return client.run(call, () => method.serve(request, { call, client }, this.parts));
   }

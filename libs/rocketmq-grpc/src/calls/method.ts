@@ -25,11 +25,14 @@ export interface Caller {
   readonly client: Client;
 }
 
+/** A permission, with the resource as the client has named it. */
+export type NamedNeed = Need & { readonly resource: Resource };
+
 /** A row of the service: what a request needs, and what answers it. Both functions may throw a Refusal. */
 export interface Method<N extends MessageName> {
   readonly request: N;
   /** The permissions. It also checks the names in the request. */
-  needs(request: Decoded<N>): Need[];
+  needs(request: Decoded<N>): NamedNeed[];
   serve(request: Decoded<N>, caller: Caller, parts: CallParts): Promise<void>;
 }
 
@@ -39,7 +42,7 @@ type Response<N extends UnaryName> = Encodable<`${N}Response`> & { readonly stat
 /** A method with one response. */
 export function unary<N extends UnaryName>(
   name: N,
-  needs: (request: Decoded<`${N}Request`>) => Need[],
+  needs: (request: Decoded<`${N}Request`>) => NamedNeed[],
   answer: (request: Decoded<`${N}Request`>, caller: Caller, parts: CallParts) => Response<N> | Promise<Response<N>>,
 ): Method<`${N}Request`> {
   const responseName = `${name}Response` as const;
@@ -56,10 +59,13 @@ export function unary<N extends UnaryName>(
 
 type Resource = Decoded<'Resource'> | null;
 
-export const onTopic = (topic: Resource | undefined, ...actions: ('Pub' | 'Sub')[]): Need => needOfTopic(topicOf(topic), actions);
-export const onGroup = (group: Resource): Need => ({ type: 'Group', name: groupOf(group), actions: ['Sub'] });
-export const toPublish = ({ topic }: { readonly topic: Resource }): Need[] => [onTopic(topic, 'Pub')];
-export const toConsume = ({ topic, group }: { readonly topic: Resource | undefined; readonly group: Resource }): Need[] => [
+export const onTopic = (topic: Resource | undefined, ...actions: ('Pub' | 'Sub')[]): NamedNeed => ({
+  ...needOfTopic(topicOf(topic), actions),
+  resource: topic ?? null,
+});
+export const onGroup = (group: Resource): NamedNeed => ({ type: 'Group', name: groupOf(group), actions: ['Sub'], resource: group });
+export const toPublish = ({ topic }: { readonly topic: Resource }): NamedNeed[] => [onTopic(topic, 'Pub')];
+export const toConsume = ({ topic, group }: { readonly topic: Resource | undefined; readonly group: Resource }): NamedNeed[] => [
   onTopic(topic, 'Sub'),
   onGroup(group),
 ];

@@ -198,8 +198,10 @@ export const ReceiveMessage: Method<'ReceiveMessageRequest'> = {
     const terms = termsOf(request, parts);
     const askedMs = millisOf(request.longPollingTimeout) ?? impliedWaitMs(caller);
     if (askedMs < 0) refuse(Code.ILLEGAL_POLLING_TIME, 'the long polling timeout must not be negative');
-    const config = await cluster.group(terms.group, await cluster.route(terms.subscription.topic));
     const { membership, telemetry, polling } = caller.client;
+    const route = await cluster.route(terms.subscription.topic);
+    await membership.prepareGroup(terms.group, [route.topic]);
+    const config = await cluster.group(terms.group, route);
     if (membership.subscribe(terms.group, terms.subscription)) void membership.announceIfDue(telemetry.isOpen);
     const waitMs = Math.min(askedMs, settings.grpcClientConsumerMaxLongPollingTimeoutMillis, caller.call.leftMs() - ANSWER_MS);
     const leftMs = countdown(parts.clock, waitMs);

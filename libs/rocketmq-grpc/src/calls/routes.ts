@@ -1,6 +1,5 @@
 import { isIP } from 'node:net';
 import { endpointOf } from 'rocketmq-core/internal/remoting';
-import type { Logger } from 'rocketmq-core/internal/runtime';
 import { isReadable, isWriteable, MASTER_ID, queuesOf, type QueueData } from 'rocketmq-core/internal/protocol';
 import type { ClientIdentity } from '../cluster/broker-link.js';
 import type { Call } from '../server/call.js';
@@ -8,7 +7,7 @@ import { AddressScheme, Code, MessageType, Permission } from '../wire/enums.js';
 import { groupOf, NAME_LENGTH_MAX, topicOf } from '../wire/names.js';
 import type { Decoded } from '../wire/schema.js';
 import { OK, refuse } from '../wire/status.js';
-import { type Caller, onTopic, toConsume, unary } from './method.js';
+import { onTopic, toConsume, unary } from './method.js';
 
 /** Each queue of a route repeats them. */
 const ADDRESSES_MAX = 32;
@@ -53,17 +52,6 @@ function permissionOf({ perm, readQueueNums, writeQueueNums }: QueueData, queueI
   return mayWrite ? Permission.WRITE : Permission.NONE;
 }
 
-/** Node's SDK names the namespace of a route only in a header. */
-function warnAboutNamespace(topic: Decoded<'Resource'> | null, { call, client }: Caller, logger: Logger): void {
-  const namespace = call.header('x-mq-namespace').slice(0, NAME_LENGTH_MAX) || topic?.resourceNamespace;
-  if (!namespace || client.hasWarnedAboutNamespace) return;
-  client.hasWarnedAboutNamespace = true;
-  logger.log('warn', 'the namespace of a gRPC client has no effect: name its topics and groups "<namespace>%<name>" instead', {
-    clientId: client.identity.clientId,
-    namespace,
-  });
-}
-
 const idsBelow = (count: number): number[] => queuesOf('', '', count).map(({ queueId }) => queueId);
 
 /** Only masters are listed, because the SDKs for Go and Rust would use the queues of slaves too. */
@@ -78,10 +66,9 @@ export const routeMethods = {
   QueryRoute: unary(
     'QueryRoute',
     ({ topic }) => [onTopic(topic, 'Pub', 'Sub')],
-    async (request, { call, client }, { cluster, logger }) => {
+    async (request, { call, client }, { cluster }) => {
       const endpoints = endpointsOf(request.endpoints, call);
       const route = await cluster.route(topicOf(request.topic), 0);
-      warnAboutNamespace(request.topic, { call, client }, logger);
       const acceptMessageTypes = acceptedTypes(await cluster.typeOf(route), client.identity);
       const messageQueues = route.brokers.flatMap((row) =>
         idsBelow(Math.max(row.readQueueNums, row.writeQueueNums)).map((id) => ({
@@ -95,9 +82,10 @@ export const routeMethods = {
   ),
 
   /** A push consumer makes one receive at a time for each assignment. In an ordered group a slow message would so hold up all queues of its broker. */
-  QueryAssignment: unary('QueryAssignment', toConsume, async (request, { call }, { cluster }) => {
+  QueryAssignment: unary('QueryAssignment', toConsume, async (request, { call, client }, { cluster }) => {
     const endpoints = endpointsOf(request.endpoints, call);
     const route = await cluster.route(topicOf(request.topic));
+    await client.membership.prepareGroup(groupOf(request.group), [route.topic]);
     const { consumeMessageOrderly } = await cluster.group(groupOf(request.group), route);
     const assignments = route.brokers
       .filter(({ brokerName }) => route.readable.includes(brokerName))

@@ -1,4 +1,3 @@
-import type { Need } from 'rocketmq-core/internal/auth';
 import {
   AUTO_CREATE_QUEUES,
   AUTO_CREATE_TOPIC,
@@ -25,7 +24,7 @@ import { Code, TransactionResolution, TransactionSource } from '../wire/enums.js
 import { limited, NAME_LENGTH_MAX, topicOf } from '../wire/names.js';
 import type { Decoded, Encodable } from '../wire/schema.js';
 import { OK, overallStatus, refuse, type Status, statusOf, succeeded } from '../wire/status.js';
-import { type Caller, type CallParts, toPublish, unary } from './method.js';
+import { type Caller, type CallParts, type NamedNeed, toPublish, unary } from './method.js';
 
 type Entry = Encodable<'SendResultEntry'> & { readonly status: Status };
 
@@ -34,7 +33,7 @@ const verdicts: Readonly<Record<number, TransactionType>> = {
   [TransactionResolution.ROLLBACK]: 'rollback',
 };
 
-function needsOfSend({ messages }: Decoded<'SendMessageRequest'>): Need[] {
+function needsOfSend({ messages }: Decoded<'SendMessageRequest'>): NamedNeed[] {
   const [first = refuse(Code.MESSAGE_CORRUPTED, 'the request contains no messages')] = limited(messages, 'messages');
   const needs = toPublish(first);
   return messages.every(({ topic }) => topic?.name === first.topic?.name)

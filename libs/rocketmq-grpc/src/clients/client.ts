@@ -30,7 +30,6 @@ export class Client {
   readonly polling: Polling;
   readonly leases: Leases;
   hasWarnedAboutOrder = false;
-  hasWarnedAboutNamespace = false;
   /** From its settings. Until they come, the default of the SDKs. */
   requestTimeoutMs = 3000;
   /**

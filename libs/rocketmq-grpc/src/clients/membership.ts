@@ -24,6 +24,7 @@ export class Membership {
   readonly subscriptions: Map<string, SubscriptionData> = new Map();
   /** As in Apache's proxy, a producer joins a group with the name of each of its topics. */
   private readonly published = new Set<string>();
+  private preparation: { readonly group: string; readonly done: Promise<void> } | undefined;
   private dueAtMs = 0;
   /** The addresses to which the last heartbeat was sent. */
   private announcedTo: readonly string[] = [];
@@ -42,6 +43,13 @@ export class Membership {
     if (this.published.size >= ENTRIES_MAX) refuse(Code.BAD_REQUEST, `a producer can use at most ${ENTRIES_MAX} topics for transactions`);
     this.published.add(topic);
     this.dueAtMs = 0;
+  }
+
+  /** Must precede the first lookup of the group, so that the topics of its first consumer decide whether it is ordered. Never rejects. */
+  async prepareGroup(group: string, topics: readonly string[]): Promise<void> {
+    if (topics.length === 0) return;
+    if (this.preparation?.group !== group) this.preparation = { group, done: this.parts.cluster.prepareGroup(group, topics) };
+    await this.preparation.done;
   }
 
   /** Also for each receive, because the SDKs report a new subscription only after minutes. @returns whether it is new @throws Refusal */

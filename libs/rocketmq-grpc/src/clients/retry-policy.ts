@@ -2,10 +2,12 @@ import { GroupRetryPolicy, type SubscriptionGroupConfig } from 'rocketmq-core/in
 import type { Encodable } from '../wire/schema.js';
 import { timeOf } from '../wire/times.js';
 
+type RetrySettings = Pick<SubscriptionGroupConfig, 'groupRetryPolicy' | 'retryMaxTimes'>;
+
 const defaults = GroupRetryPolicy.decode(Buffer.from('{"customizedRetryPolicy":{},"exponentialRetryPolicy":{}}'));
 
 /** The policy of the group, with Apache's defaults for the parts that it lacks. */
-function policyOf({ groupRetryPolicy: own }: SubscriptionGroupConfig) {
+function policyOf({ groupRetryPolicy: own }: RetrySettings) {
   const list = own.customizedRetryPolicy?.next.length ? own.customizedRetryPolicy : defaults.customizedRetryPolicy;
   const exponential = own.type === 'EXPONENTIAL' ? (own.exponentialRetryPolicy ?? defaults.exponentialRetryPolicy) : undefined;
   return { pausesMs: list?.next ?? [], exponential };
@@ -19,7 +21,7 @@ export function pauseAfter(attempt: number, group: SubscriptionGroupConfig): num
 }
 
 /** @param readsLists false for Node's SDK, which ignores a policy with a list of pauses, and then gives an ordered message one attempt */
-export function retryPolicyOf(group: SubscriptionGroupConfig, readsLists: boolean): Encodable<'RetryPolicy'> {
+export function retryPolicyOf(group: RetrySettings, readsLists: boolean): Encodable<'RetryPolicy'> {
   const { pausesMs, exponential } = policyOf(group);
   const maxAttempts = Math.min(Math.max(group.retryMaxTimes, 0) + 1, 2 ** 31 - 1);
   if (exponential === undefined && readsLists) return { maxAttempts, customizedBackoff: { next: pausesMs.map(timeOf) } };

@@ -25,6 +25,8 @@ import { plannedRoute, TopicRoute } from './topic-route.js';
 
 /** The SDKs wait 3 s for a call. */
 const LOOKUP = { timeoutMs: 2000 };
+/** A frozen broker must leave time for the lookup that follows. */
+const PREPARATION = { timeoutMs: 800 };
 /** Callers that doubt a route share the lookups of this time. */
 export const RECENT_MS = 50;
 /** Messages without a group avoid a broker for this long after it has failed. */
@@ -98,6 +100,28 @@ export class Cluster {
       this.askMasters(route, GetSubscriptiongroupConfig, { group }).then((body) => body && decodeSubscriptionGroupConfig(body));
     const config = this.isLocal(route) ? this.host.local?.group(group) : await this.groups.get(`${group} ${route?.topic ?? ''}`, lookUp);
     return config ?? refuse(Code.CONSUMER_GROUP_NOT_FOUND, `the group ${group} does not exist: create it with "rocketmq updateSubGroup"`);
+  }
+
+  /**
+   * Has the brokers create a missing group as an ordered one if all of these topics are FIFO topics. It must precede `group` and the heartbeats,
+   * which would create an unordered one. Slaves are asked too, because their gateways read their tables. Never rejects.
+   */
+  async prepareGroup(group: string, topics: readonly string[]): Promise<void> {
+    const routes: TopicRoute[] = [];
+    try {
+      for (const topic of topics) {
+        const route = await this.route(topic);
+        if ((await this.typeOf(route)) !== 'FIFO') return;
+        routes.push(route);
+      }
+    } catch {
+      // The consumer's own request for that route reports the reason.
+      return;
+    }
+    if (routes.some((route) => this.isLocal(route))) this.host.local?.group(group, true);
+    const others = [...new Set(routes.flatMap(({ replicas }) => replicas))].filter((address) => this.localAt(address) === undefined);
+    const header = { group, createOrderly: true };
+    await Promise.allSettled(others.map((address) => this.host.client.invoke(address, GetSubscriptiongroupConfig, header, PREPARATION)));
   }
 
   isHealthy({ masters }: TopicRoute, brokerName: string): boolean {

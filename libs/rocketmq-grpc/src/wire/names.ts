@@ -11,7 +11,7 @@ export const ENTRIES_MAX = 1024;
 export const NAME_LENGTH_MAX = 255;
 const EXPRESSION_LENGTH_MAX = 65_536;
 
-/** As in Apache, the namespace has no effect. Answers repeat it. */
+/** As in Apache, the namespace does not change the name. Answers repeat it. */
 function nameOf(resource: Decoded<'Resource'> | null): string {
   if (resource === null) return '';
   if (resource.resourceNamespace.length > NAME_LENGTH_MAX)

@@ -99,7 +99,7 @@ export class Questions {
     await this.ask('route of an unknown topic', route({ name: 'none' }), 'TOPIC_NOT_FOUND');
     await this.ask('route of a system topic', route({ name: 'TBW102' }), 'ILLEGAL_TOPIC');
     await this.ask('route of a name with a blank', route({ name: 'a b' }), 'ILLEGAL_TOPIC');
-    await this.ask('route with a namespace', route({ name: 'plain', resourceNamespace: 'shop' }));
+    await this.ask('route with a namespace', route({ name: 'plain', resourceNamespace: 'shop' }), 'OK', 'BAD_REQUEST');
     await this.ask('route without a client id', route({ name: 'plain' }, { 'x-mq-client-id': undefined }), 'CLIENT_ID_REQUIRED');
     for (const [group, ids] of Object.entries({ usual: [-1], ordered: [0, 1, 2, 3] })) {
       const { first } = await this.producer.call('QueryAssignment', { ...names(group, 'fifo'), endpoints });

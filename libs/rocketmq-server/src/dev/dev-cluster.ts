@@ -19,6 +19,7 @@ export interface DevOptions {
   readonly brokerPort: number;
   /** Undefined: 8081, if that is free and the host is a loopback address. -1 closes the port. */
   readonly grpcPort?: number | undefined;
+  readonly grpcNamespace?: string | undefined;
   /** Undefined: 10915, or a free port when that one is taken. */
   readonly managementPort?: number | undefined;
   /** The port of a stand-in for Apache's proxy. With it, the broker creates no topics and groups by itself. */
@@ -67,9 +68,9 @@ export class DevCluster {
     host.onFailure(onFailure);
     const page = await this.explained('--consolePort', this.options.startConsole(namesrv.address, this.logger));
     this.stops.push(() => page.close());
-    const { host: managementAddress, managementPort } = this.options;
+    const { host: managementAddress, managementPort, grpcNamespace } = this.options;
     const { grpcPort: grpcServerPort = managementPort === grpcSettings.grpcServerPort.fallback ? -1 : undefined } = this.options;
-    await this.explained('--grpcPort', host.openGateway({ grpcServerPort }, this.logger));
+    await this.explained('--grpcPort', host.openGateway({ grpcServerPort, grpcNamespace }, this.logger));
     const grpcEndpoint = (this.grpcEndpoint = host.grpcEndpoint);
     const port = { managementAddress, managementPort: managementPort ?? MANAGEMENT_PORT, isPortDefault: managementPort === undefined };
     const management = await this.explained('--managementPort', serveManagement(host, { ...port, logger: this.logger }));

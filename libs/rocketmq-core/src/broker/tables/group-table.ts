@@ -84,14 +84,14 @@ export class GroupTable {
     return this.groups.get(group);
   }
 
-  /** Finds the group. Creates it when it is missing and the settings allow that. */
-  resolve(group: string): SubscriptionGroupConfig | undefined {
+  /** Finds the group. Creates it when it is missing and the settings allow that. @param consumeMessageOrderly of a created group */
+  resolve(group: string, consumeMessageOrderly = false): SubscriptionGroupConfig | undefined {
     const known = this.groups.get(group);
     if (known !== undefined) return known;
     const { autoCreateSubscriptionGroup, enableCreateSysGroup } = this.settings;
     if (!autoCreateSubscriptionGroup && !(enableCreateSysGroup && isSystemGroup(group))) return undefined;
     if (newGroupProblem(group) !== undefined) return undefined;
-    const config = newGroupConfig(group);
+    const config = newGroupConfig(group, { consumeMessageOrderly });
     this.put(config);
     return config;
   }
