@@ -47,7 +47,7 @@ async function buildAndRun({ nest, isMonorepo, hasMismatch }, shell) {
   await shell(isMonorepo ? 'node_modules/.bin/nest build shop' : 'node_modules/.bin/tsc');
   // Nest 12 consists of ES modules. With an older one, nothing may depend on `require` loading those.
   const flag = nest.startsWith('12.') ? '--experimental-vm-modules' : '--no-experimental-require-module';
-  const start = `node ${flag} dist/${isMonorepo ? 'apps/shop/' : ''}main.js`;
+  const start = `NODE_ENV=development node ${flag} dist/${isMonorepo ? 'apps/shop/' : ''}main.js`;
   if (hasMismatch) {
     const output = await shell(`${start} data-before --providers-only 2>&1`);
     assert.match(output, /is not compatible with .* Run: [^]*^shipped$/m);

@@ -10,6 +10,7 @@ import {
   UnauthorizedException,
   VersioningType,
 } from '@nestjs/common';
+import { jest } from '@jest/globals';
 import { APP_GUARD, NestFactory, Reflector } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
 import { RocketMQTestingModule } from 'nest-rocketmq/testing';
@@ -115,6 +116,19 @@ describe('the console in a Nest application', () => {
       () => api.raw('/rocketmq/'),
       ({ status, text }) => status === 403 && text.includes('is not responding'),
     );
+  });
+
+  it.each([
+    ['development', 200],
+    ['production', 403],
+    ['staging', 403],
+    [undefined, 403],
+  ])('with LoopbackGuard and NODE_ENV=%s answers a local request with %d', async (NODE_ENV, status) => {
+    fixture = await ConsoleFixture.start();
+    const api = new ApiClient(await listen([RocketMQConsoleModule.forRoot({ ...fixture.options, guard: new LoopbackGuard() })]));
+    const replaced = jest.replaceProperty(process, 'env', { ...process.env, NODE_ENV });
+    const answer = await api.raw('/rocketmq/api/topics').finally(() => replaced.restore());
+    expect(answer).toMatchObject({ status, text: expect.stringContaining(status === 200 ? 'TBW102' : 'set NODE_ENV=development') });
   });
 
   it('does not lend its credentials to viewers without a guard', async () => {

@@ -10,7 +10,7 @@ import { Sessions, type Viewer } from './sessions.js';
 /** How long the finding about a cluster's login holds. A cluster logs each anonymous request that it refuses, so that finding is final. */
 const findingTtlMs = { login: Infinity, open: 30_000, unreachable: 2000 };
 
-const REMEDIES = `In a Nest application, add a guard (LoopbackGuard allows only requests from this machine):
+const REMEDIES = `In a Nest application, add a guard (during development, LoopbackGuard allows requests from this machine):
 
   RocketMQConsoleModule.forRoot({
     connection: { namesrvAddr: '...' },
