@@ -25,6 +25,10 @@ export function managementSettings(port: number) {
       'Port on which /healthz, /readyz and /metrics are served. A value of 0 selects any free port, and -1 disables these endpoints.',
       { min: -1, max: PORT_MAX },
     ),
+    managementAllowedHosts: text(
+      '',
+      'Comma-separated host names under which a management port on a loopback address serves /metrics, besides localhost and IP addresses.',
+    ),
     managementHttps: bool(false, 'Whether the management port uses HTTPS.'),
     managementCertPath: certPath('Certificate for the management port, in PEM format. If empty, tls.server.certPath is used.'),
     managementKeyPath: keyPath('Private key for managementCertPath, in PEM format.'),

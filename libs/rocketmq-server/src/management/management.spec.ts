@@ -1,3 +1,5 @@
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { Controller, Get, Module } from '@nestjs/common';
 import { type Management, openManagement } from './public.js';
 
@@ -31,6 +33,12 @@ describe('a management address with Nest controllers that asks for a user', () =
     );
   });
   afterAll(() => management.close());
+
+  it('refuses a foreign host name on loopback', async () => {
+    const socket = connect(Number(new URL(management.url).port), '127.0.0.1');
+    socket.write('GET /metrics HTTP/1.0\r\nHost: rebound.example\r\n\r\n');
+    expect(await text(socket)).toMatch(/^HTTP\/1.1 403/);
+  });
 
   const ask = async (path: string, login?: string) => {
     const headers: Record<string, string> = login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` };

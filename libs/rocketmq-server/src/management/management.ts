@@ -5,6 +5,7 @@ import type { NestExpressApplication } from '@nestjs/platform-express';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Server } from 'node:https';
 import type { Logger } from 'rocketmq-core/internal/runtime';
+import { hostProblem } from '../monitoring/host-check.js';
 import { isAllowed, LOGIN_CHALLENGE } from '../monitoring/login.js';
 import { httpsOptionsOf, type Management, type ManagementOptions, openPort } from '../monitoring/management-port.js';
 
@@ -23,11 +24,12 @@ export async function openManagement(module: DynamicModule, options: ManagementO
     ...(httpsOptions && { httpsOptions }),
   });
   app.disable('x-powered-by');
-  if (mayRead !== undefined) {
-    app.use((request: IncomingMessage & { readonly path: string }, response: ServerResponse, next: () => void) =>
-      isAllowed(request.path, request, mayRead) ? next() : response.writeHead(401, LOGIN_CHALLENGE).end(),
-    );
-  }
+  app.use((request: IncomingMessage & { readonly path: string }, response: ServerResponse, next: () => void) => {
+    const problem = hostProblem(request.path, request, options);
+    if (problem !== undefined) response.writeHead(403, { 'Content-Type': 'text/plain; charset=utf-8' }).end(problem);
+    else if (mayRead === undefined || isAllowed(request.path, request, mayRead)) next();
+    else response.writeHead(401, LOGIN_CHALLENGE).end();
+  });
   const listen = (port: number) => app.listen(port, managementAddress).then(() => app.getUrl());
   const url = await openPort(listen, options).catch(async (error: unknown) => {
     await app.close();

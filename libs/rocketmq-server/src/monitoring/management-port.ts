@@ -9,6 +9,8 @@ const HANDSHAKE_MS = 10_000;
 export interface ManagementOptions {
   readonly managementAddress: string;
   readonly managementPort: number;
+  /** Comma-separated names that the Host header may have on a loopback address, besides localhost and IP addresses. */
+  readonly managementAllowedHosts?: string;
   /** Whether any free port will do when this one is taken, because the operator has not chosen it. */
   readonly isPortDefault?: boolean;
   readonly logger: Logger;

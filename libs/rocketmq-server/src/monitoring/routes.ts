@@ -1,6 +1,7 @@
 import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import type { Metric } from 'rocketmq-core/broker';
 import { messageOf } from 'rocketmq-core/internal/base';
+import { hostProblem } from './host-check.js';
 import { isAllowed, LOGIN_CHALLENGE } from './login.js';
 import type { ManagementOptions } from './management-port.js';
 
@@ -53,11 +54,14 @@ export async function answerTo(
   request: IncomingMessage,
   server: MonitoredServer,
   scrape: Scrape,
-  { mayRead, logger }: ManagementOptions,
+  options: ManagementOptions,
 ): Promise<Answer> {
+  const { mayRead, logger } = options;
   const { method, url = '' } = request;
   const path = pathOf(url);
   if (path === undefined) return refusal(400, 'the request target is not a valid URL');
+  const problem = hostProblem(path, request, options);
+  if (problem !== undefined) return refusal(403, problem);
   try {
     if (mayRead !== undefined && !isAllowed(path, request, mayRead)) return { status: 401, headers: LOGIN_CHALLENGE, body: '' };
     const route = method === 'GET' || method === 'HEAD' ? routes.get(path) : undefined;

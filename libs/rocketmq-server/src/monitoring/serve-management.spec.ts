@@ -37,6 +37,20 @@ describe('the management address', () => {
     expect(await ask('metrics')).toEqual([200, '# HELP sent Sent\n# TYPE sent counter\nsent{topic="a\\"b"} 3\n']);
   });
 
+  it.each([
+    ['/metrics', 'rebound.example:10915', 403],
+    ['/Metrics/', 'localhost.rebound.example', 403],
+    ['/metrics', 'LOCALHOST:19999', 200],
+    ['/metrics', '[::1]:10915', 200],
+    ['/metrics', 'mq.internal:443', 200],
+    ['/readyz', 'balancer.example', 200],
+  ])('on loopback answers %s under the host %s with %d', async (path, host, status) => {
+    await serve({}, { managementAllowedHosts: 'other.internal, mq.internal' });
+    const socket = dial();
+    socket.write(`GET ${path} HTTP/1.0\r\nHost: ${host}\r\n\r\n`);
+    expect(await text(socket)).toMatch(status === 200 ? /^HTTP\/1.1 200/ : /^HTTP\/1.1 403[^]*managementAllowedHosts/);
+  });
+
   it('prints the count of lost log lines', async () => {
     await serve({}, { logger: { log: () => undefined, lostLines: { count: 7, add: () => undefined } } });
     expect(await ask('metrics')).toEqual([200, expect.stringContaining('\nrocketmq_log_lost_lines_total 7\n')]);
@@ -46,7 +60,7 @@ describe('the management address', () => {
     let collections = 0;
     await serve({ metrics: () => ((collections += 1), healthy.metrics()) });
     const socket = dial();
-    socket.write(`${'GET /metrics HTTP/1.1\r\nHost: mq\r\n\r\n'.repeat(9)}GET /metrics HTTP/1.0\r\n\r\n`);
+    socket.write(`${'GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n'.repeat(9)}GET /metrics HTTP/1.0\r\n\r\n`);
     expect((await text(socket)).match(/^sent\{/gm)).toHaveLength(10);
     expect(collections).toBe(1);
   });
