@@ -1,6 +1,7 @@
 export type { Action, Need } from './access-control.js';
 export { aclInfoOf, policiesOf, usernameOf } from './acl-info.js';
 export { ChangeLog, UNCONFIRMED_REMARK, UNSAVED_REMARK } from './change-log.js';
+export { FollowedUsers } from './followed-users.js';
 export { innerRefusal } from './inner-refusal.js';
 export { Permissions } from './policy.js';
 export { parseResourcePattern } from './resource-pattern.js';
@@ -19,7 +20,7 @@ export { isSealed, seal, unseal } from './sealed-body.js';
 export { UserFile, userFileText, userOf } from './user-file.js';
 export type { RequestCheck } from './request-check.js';
 export { innerSigning, serverAccess, type Login, type ServerAccess } from './server-access.js';
-export { accessProblem, accessSettings, innerCredentials, isFirstAdministrator } from './settings.js';
+export { accessProblem, accessSettings, innerCredentials, isFirstAdministrator, POLICY_REMEDY, refusesPolicies } from './settings.js';
 export { isInRange, parseSourceRange } from './source-range.js';
 export { tombstoneOf, unlessDeleted } from './tombstone.js';
 export { UserTable } from './user-table.js';

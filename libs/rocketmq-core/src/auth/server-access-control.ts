@@ -10,8 +10,11 @@ import type { User } from './user.js';
 /** Apache's names. */
 export interface AccessControlSettings {
   readonly authenticationEnabled: boolean;
-  /** Needs `authenticationEnabled`: without it every request is refused, because it has no user. */
-  readonly authorizationEnabled: boolean;
+  /**
+   * Needs `authenticationEnabled`: without it every request is refused, because it has no user.
+   * If it is undefined, only a slave can get policies, from its master. They are then enforced for the users that have any.
+   */
+  readonly authorizationEnabled: boolean | undefined;
   /** Request codes, separated by commas, that need no signature. */
   readonly authenticationWhitelist: string;
   /** Request codes, separated by commas, that any client may send. */
@@ -89,8 +92,16 @@ export class ServerAccessControl implements AccessControl {
 
   /** As `authorize`, without the white list. */
   demand(username: string | undefined, needs: readonly Need[], sourceIp: Buffer): void {
-    if (!this.settings.authorizationEnabled || needs.length === 0) return;
+    if (this.settings.authorizationEnabled === false || needs.length === 0) return;
     const user = username === undefined ? undefined : this.users.find(username);
+    if (this.isRestricted(user)) this.check(user, needs, sourceIp);
+  }
+
+  private isRestricted(user: User | undefined): boolean {
+    return this.settings.authorizationEnabled ?? (user !== undefined && user.policies.length > 0);
+  }
+
+  private check(user: User | undefined, needs: readonly Need[], sourceIp: Buffer): void {
     if (user?.userStatus !== 'enable') throw new RequestRejected(ResponseCode.NO_PERMISSION, 'this request requires an authenticated user');
     if (user.userType === 'Super') return;
     const permissions = this.users.permissionsOf(user.username);

@@ -1,4 +1,4 @@
-import { bool, int, MIB, text, type Setting, type SettingsOf } from '../base/index.js';
+import { bool, int, MIB, text, unlessSet, type Setting, type SettingsOf } from '../base/index.js';
 import type { User } from './user.js';
 
 /** JSON with two texts. @returns undefined for anything else */
@@ -29,8 +29,17 @@ function secretPair(nameKey: string, secretKey: string, doc: string): Setting<st
 /** Access control of a server, with Apache's names (AuthConfig). Those that Java does not have are marked. */
 export const accessSettings = {
   authenticationEnabled: bool(false, 'Whether clients must sign their requests with a username and password.'),
-  authorizationEnabled: bool(false, "Whether requests are checked against the user's policies. Requires authenticationEnabled."),
-  initAuthenticationUser: secretPair('username', 'password', 'The first super user, which is created at startup unless it already exists.'),
+  authorizationEnabled: unlessSet(
+    bool(
+      false,
+      "Whether requests are checked against the user's policies. Requires authenticationEnabled. If empty, every user has full access, and a server with authenticationEnabled refuses to accept a policy or to start with one.",
+    ),
+  ),
+  initAuthenticationUser: secretPair(
+    'username',
+    'password',
+    'The first super user, which is created at startup. A change of the password takes effect at the next start.',
+  ),
   innerClientAuthenticationCredentials: secretPair(
     'accessKey',
     'secretKey',
@@ -72,6 +81,13 @@ export function accessProblem(settings: AccessSettings): string | undefined {
   if (!settings.authorizationEnabled) return undefined;
   return 'authorizationEnabled=true requires authenticationEnabled=true: unsigned requests do not identify a user';
 }
+
+/** Whether the operator requires logins, but has not said what becomes of policies. */
+export const refusesPolicies = (settings: Pick<AccessSettings, 'authenticationEnabled' | 'authorizationEnabled'>): boolean =>
+  settings.authenticationEnabled && settings.authorizationEnabled === undefined;
+
+export const POLICY_REMEDY =
+  'set authorizationEnabled=true to enforce policies, or authorizationEnabled=false to store them without effect';
 
 /** The white lists of RocketMQ 4.x held addresses, and those of Apache's proxy hold names. */
 function whitelistProblem(settings: AccessSettings): string | undefined {

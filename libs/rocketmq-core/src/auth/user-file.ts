@@ -45,13 +45,18 @@ export class UserFile implements UserSource {
 
 export function userFileText(users: readonly User[]): Buffer {
   const infos = users.map(({ username, password, userType, userStatus }) => ({ username, password, userType, userStatus }));
-  return AuthMetadata.encode({ users: infos, acls: users.filter(({ policies }) => policies.length > 0).map(aclInfoOf) }, { pretty: true });
+  const acls = users.filter(({ policies }) => policies.length > 0).map(aclInfoOf);
+  const configuredPasswords = users.flatMap(({ username, configured }) => (configured ? [{ username, ...configured }] : []));
+  return AuthMetadata.encode({ users: infos, acls, ...(configuredPasswords.length > 0 && { configuredPasswords }) }, { pretty: true });
 }
 
 function readUsers(text: string): readonly User[] {
-  const { users, acls } = decoded(text);
+  const { users, acls, configuredPasswords = [] } = decoded(text);
   if (users === undefined || acls === undefined) throw new Error('the field "users" or "acls" is missing');
-  return usersOf(users, acls);
+  return usersOf(users, acls).map((user) => {
+    const { digest, replaces } = configuredPasswords.find(({ username }) => username === user.username) ?? {};
+    return digest === undefined ? user : { ...user, configured: { digest, replaces } };
+  });
 }
 
 /** Joins users and their policies. @throws Error when one of them is not valid */

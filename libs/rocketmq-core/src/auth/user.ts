@@ -15,4 +15,13 @@ export interface User {
   readonly userType: UserType;
   readonly userStatus: UserStatus;
   readonly policies: readonly Policy[];
+  /** Only for the user of initAuthenticationUser. Replicas do not copy it, because each has its own settings. */
+  readonly configured?: ConfiguredPassword | undefined;
+}
+
+interface ConfiguredPassword {
+  /** Of the password in the settings at the last start. */
+  readonly digest: string;
+  /** While that password is new and has not been applied: the digest of the password that it is meant to replace. */
+  readonly replaces?: string | undefined;
 }

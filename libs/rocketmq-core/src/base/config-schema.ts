@@ -69,6 +69,11 @@ export function choice<const C extends string>(
   return { ...traits, fallback, doc, accepts: `one of ${choices.join(', ')}`, parse, print: (value) => value };
 }
 
+/** For a setting whose omission means something else than each of its values. */
+export function unlessSet<T>(row: Setting<T>): Setting<T | undefined> {
+  return { ...row, fallback: undefined, print: (value) => (value === undefined ? '' : row.print(value)) };
+}
+
 // The rows have different value types. SettingsOf recovers the type of each.
 // eslint-disable-next-line @typescript-eslint/no-explicit-any
 export type SettingTable = Readonly<Record<string, Setting<any>>>;

@@ -8,6 +8,7 @@ export {
   parseSettings,
   printSettings,
   text,
+  unlessSet,
   withDefaults,
   clampedTo,
   type ParsedSettings,

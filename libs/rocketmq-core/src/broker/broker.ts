@@ -33,6 +33,7 @@ import { settingsProblem } from './config/settings-problem.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
 import { type GatewayHost, gatewayHostOf } from './gateway-host.js';
 import { Parts, type Runtime } from './parts.js';
+import { closeStoreToOthers } from './private-store.js';
 import { holdLoop } from './pulling/hold-loop.js';
 import { expectedRefusal, type Refusal, Succession, waitingSettings } from './registration/succession.js';
 import { requestPartsOf } from './request-parts.js';
@@ -230,6 +231,7 @@ export class Broker {
   private async run(): Promise<void> {
     try {
       refuseIncomplete(this.parts.runtime.files, this.parts.root);
+      closeStoreToOthers(this.parts.config, this.runtime);
       await this.startParts();
       this.state = 'running';
       if (this.parts.registration.refusal === undefined) this.parts.role.registered?.();
@@ -317,13 +319,18 @@ export class Broker {
     return [
       { name: 'store', start: () => store.open(), stop: () => store.close() },
       { name: 'tables', start: () => tables.start(), stop: () => tables.stop() },
-      { name: 'users', start: async () => parts.access.open(await this.options.newUsers?.()), stop: () => undefined },
+      { name: 'users', start: () => this.openUsers(), stop: () => undefined },
       { name: 'consumer filters', start: () => parts.filtering.start(), stop: () => parts.filtering.stop() },
       { name: 'queue locks', start: () => parts.savedLocks?.start(), stop: () => parts.savedLocks?.stop() },
       { name: 'ordered POPs', start: () => parts.orderedPops.start(), stop: () => parts.orderedPops.stop() },
       { name: 'offset persistence', start: () => saving.start(), stop: () => saving.stop() },
       { name: 'name server requests', start: () => parts.nameServers?.startAnyway(), stop: () => this.closeCalls() },
     ];
+  }
+
+  private async openUsers(): Promise<void> {
+    const { access, config } = this.parts;
+    await access.open({ more: await this.options.newUsers?.(), isSlave: !isMaster(config), isRoleChange: this.boundPort !== undefined });
   }
 
   private servingStages(): Stage[] {

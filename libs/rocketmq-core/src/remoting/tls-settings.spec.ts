@@ -50,7 +50,7 @@ describe('the TLS settings of Apache', () => {
     const written = 'tls.server.mode=disabled\ntls.client.certPath=/new.pem\ntls.client.authServer=false\nother=1\n';
     write(files, written);
     const settings = withConfigFile(settingsOf(given), files);
-    expect(settings['tls.server.mode']).toBe('permissive');
+    expect(settings['tls.server.mode']).toBeUndefined();
     expect(clientTlsOptions(settings)).toEqual({ cert: '/new.pem', key: '/own.key', rejectUnauthorized: false });
     write(files, 'tls.server.need.client.auth=yes\n');
     expect(() => withConfigFile(settingsOf(given), files)).toThrow('/tls.properties: tls.server.need.client.auth=yes is invalid');
@@ -80,6 +80,7 @@ describe('the TLS settings of Apache', () => {
     const strict = { 'tls.server.mode': 'enforcing', useTLS: true } as const;
     expect(withFile('tls.server.mode=enforcing\ntls.enable=true')).toMatchObject(strict);
     expect(withFile('tls.server.mode=permissive\nuseTLS=false', strict)).toMatchObject(strict);
+    expect(withFile('tls.server.mode=permissive')['tls.server.mode']).toBe('permissive');
   });
 
   it('quote neither a password in another encoding nor a key in the place of its path', () => {

@@ -1,4 +1,4 @@
-import { bool, choice, messageOf, OperationFailed, parseSettings, type Setting, type SettingsOf, text } from '../base/index.js';
+import { bool, choice, messageOf, OperationFailed, parseSettings, type Setting, type SettingsOf, text, unlessSet } from '../base/index.js';
 import { type FileSystem, readSettingsFile } from '../runtime/index.js';
 import { TlsClient, type TlsClientOptions } from './sockets/tls-client.js';
 import type { TlsMaterial } from './sockets/secure-context.js';
@@ -25,12 +25,6 @@ export const certPath = (doc: string): Setting<string> => ({
   print: (value) => (value.includes('PRIVATE KEY-----') ? '******' : value),
 });
 
-const unlessSet = (doc: string): Setting<boolean | undefined> => ({
-  ...bool(false, doc),
-  fallback: undefined,
-  print: (value) => String(value ?? ''),
-});
-
 const protocols: Setting<string> = {
   ...text('', 'Comma-separated list of the allowed TLS versions, TLSv1.2 and TLSv1.3. If empty, both are allowed.'),
   accepts: 'TLSv1.2, TLSv1.3 or both, separated by a comma',
@@ -39,10 +33,12 @@ const protocols: Setting<string> = {
 
 /** TLS settings of both servers, with Apache's names. As Java: TlsSystemConfig, where they are system properties. */
 export const tlsSettings = {
-  'tls.server.mode': choice(
-    ['disabled', 'permissive', 'enforcing'],
-    'permissive',
-    'Whether TLS connections are refused, accepted alongside plain ones, or required. TLS requires a certificate.',
+  'tls.server.mode': unlessSet(
+    choice(
+      ['disabled', 'permissive', 'enforcing'],
+      'permissive',
+      'Whether TLS connections are refused, accepted alongside plain ones, or required. TLS requires a certificate. If empty, the mode is permissive.',
+    ),
   ),
   'tls.config.file': text(
     '',
@@ -51,13 +47,17 @@ export const tlsSettings = {
   'tls.server.certPath': certPath('Certificate chain of this server, in PEM format.'),
   'tls.server.keyPath': keyPath('Private key for tls.server.certPath, in PEM format.'),
   'tls.server.keyPassword': password('Password for the private key in tls.server.keyPath.'),
-  'tls.server.need.client.auth': choice(['none', 'optional', 'require'], 'none', 'Whether clients are asked for a certificate.'),
+  'tls.server.need.client.auth': choice(
+    ['none', 'optional', 'require'],
+    'none',
+    'Whether clients are asked for a certificate. With require, also set tls.server.mode and tls.server.trustCertPath.',
+  ),
   'tls.server.authClient': bool(true, "Whether a client's certificate must be valid. The default in Apache RocketMQ is false."),
   'tls.server.trustCertPath': certPath(
     'CA certificates used to verify clients. If empty, the well-known certificate authorities are trusted.',
   ),
-  useTLS: unlessSet('Whether this server connects to other servers over TLS. If empty, the value of tls.enable applies.'),
-  'tls.enable': unlessSet('Alternative name for useTLS. If empty, TLS is used only with tls.server.mode=enforcing.'),
+  useTLS: unlessSet(bool(false, 'Whether this server connects to other servers over TLS. If empty, the value of tls.enable applies.')),
+  'tls.enable': unlessSet(bool(false, 'Alternative name for useTLS. If empty, TLS is used only with tls.server.mode=enforcing.')),
   'tls.client.certPath': certPath('Certificate that this server presents to other servers, in PEM format.'),
   'tls.client.keyPath': keyPath('Private key for tls.client.certPath, in PEM format.'),
   'tls.client.keyPassword': password('Password for the private key in tls.client.keyPath.'),
@@ -84,7 +84,8 @@ export function withConfigFile(settings: TlsSettings, files: FileSystem): TlsSet
   if (path === '') return settings;
   const written = readConfigFile(path, files);
   // Java ignores these three keys in the file. Here the file may demand TLS, so that its author gets no plain connections, but cannot switch it off.
-  const mode = written['tls.server.mode'] === 'enforcing' ? 'enforcing' : settings['tls.server.mode'];
+  const writtenMode = written['tls.server.mode'] === 'disabled' ? undefined : written['tls.server.mode'];
+  const mode = writtenMode === 'enforcing' ? writtenMode : (settings['tls.server.mode'] ?? writtenMode);
   const useTLS = (written.useTLS ?? written['tls.enable']) === true ? true : settings.useTLS;
   return { ...settings, ...written, 'tls.config.file': path, 'tls.server.mode': mode, 'tls.enable': settings['tls.enable'], useTLS };
 }
@@ -111,16 +112,17 @@ function rowsOf(path: string, files: FileSystem): ReturnType<typeof readSettings
   }
 }
 
-/** One sentence for each way in which clients get past the check of their certificates. */
-export function clientCheckGaps(settings: TlsSettings): string[] {
-  if (settings['tls.server.need.client.auth'] !== 'require') return [];
+/** @returns how clients would get past a required certificate, unless the operator has chosen a mode that admits them */
+export function clientCheckProblem(settings: TlsSettings): string | undefined {
+  const mode = settings['tls.server.mode'];
+  if (settings['tls.server.need.client.auth'] !== 'require' || mode === 'disabled') return undefined;
   const gaps: string[] = [];
-  if (settings['tls.server.mode'] !== 'enforcing')
-    gaps.push('clients can still connect without TLS and without a certificate: set tls.server.mode=enforcing');
-  if (!settings['tls.server.authClient']) gaps.push('every client certificate is accepted: set tls.server.authClient=true');
-  else if (settings['tls.server.trustCertPath'] === '')
-    gaps.push('certificates from any well-known certificate authority are accepted: set tls.server.trustCertPath');
-  return gaps;
+  if (mode === undefined)
+    gaps.push('clients could connect without TLS: set tls.server.mode=enforcing, or tls.server.mode=permissive to admit them');
+  if (!settings['tls.server.authClient']) gaps.push('every certificate would be accepted: set tls.server.authClient=true');
+  if (settings['tls.server.trustCertPath'] === '')
+    gaps.push('no certificate authority of yours would be required: set tls.server.trustCertPath');
+  return gaps.length === 0 ? undefined : `tls.server.need.client.auth=require, but ${gaps.join('. Also, ')}`;
 }
 
 /**

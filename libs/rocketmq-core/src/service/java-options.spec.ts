@@ -31,17 +31,17 @@ describe("the options in Java's variables", () => {
     });
   });
 
-  it('are named without their values when they have no effect, and end no start', () => {
+  it('are named without their values when they have no effect', () => {
     const JAVA_OPT =
-      '-Duser.timezone=UTC -Dtls.sever.keyPassword=secret -Dconstructor=1 -Dtls.enable=yes -Drocketmq.broker.diskSpaceWarningLevelRatio=x';
-    expect(collect({ JAVA_OPT, JAVA_TOOL_OPTIONS: '-Dfile.encoding=UTF-8 -Dtls.server.mode=enforcing' })).toMatchObject({
-      values: { 'tls.server.mode': 'permissive' },
+      '-Duser.timezone=UTC -Dtls.sever.keyPassword=secret -Dconstructor=1 -Dtls.client.authServer=yes -Drocketmq.broker.diskSpaceWarningLevelRatio=x';
+    expect(collect({ JAVA_OPT, JAVA_TOOL_OPTIONS: '-Dfile.encoding=UTF-8 -Dtls.enable=true' })).toMatchObject({
+      values: { 'tls.enable': undefined },
       problems: [],
       doubts: [
-        '-Dtls.enable in JAVA_OPT is ignored: its value is not valid for tls.enable',
+        '-Dtls.client.authServer in JAVA_OPT is ignored: its value is not valid for tls.client.authServer',
         expect.stringContaining('-Drocketmq.broker.diskSpaceWarningLevelRatio in JAVA_OPT is ignored'),
         'options in JAVA_OPT have no effect: -Duser.timezone (set TZ), -Dtls.sever.keyPassword, -Dconstructor',
-        'options in JAVA_TOOL_OPTIONS have no effect: -Dtls.server.mode. Set them in JAVA_OPT_EXT instead',
+        'options in JAVA_TOOL_OPTIONS have no effect: -Dtls.enable. Set them in JAVA_OPT_EXT instead',
       ],
     });
   });

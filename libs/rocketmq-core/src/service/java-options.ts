@@ -43,31 +43,43 @@ const isTls = (name: string, table: SettingTable) => name.startsWith('tls.') && 
 
 /**
  * The settings in Java's variables. A value that its setting does not accept is left out, because Java starts with most of them.
- * @returns also one sentence for each kind of option without effect. It has no values, which may be passwords
+ * @returns also the options without effect, and one sentence for each kind of them. It has no values, which may be passwords
  */
-export function javaSettings(table: SettingTable, env: Environment): { settings: JavaSetting[]; doubts: string[] } {
+export function javaSettings(table: SettingTable, env: Environment): { settings: JavaSetting[]; doubts: string[]; ignored: JavaSetting[] } {
   const settings = new Map<string, JavaSetting>();
   const doubts: string[] = [];
+  const ignored = JVM_VARIABLES.flatMap((variable) => serverOptionsOf(variable, env));
   for (const variable of SCRIPT_VARIABLES) {
-    const ignored: string[] = [];
+    const names: string[] = [];
     for (const [name, text] of propertiesOf(variable, env)) {
       const { key, convert = (value: string) => value } = renamed.get(name) ?? { key: name };
       const source = `-D${name} in ${variable}`;
       // Both servers usually get the same variable.
       if (renamed.has(name) && !Object.hasOwn(table, key)) continue;
       if (!renamed.has(name) && !isTls(name, table)) {
-        ignored.push(advice.has(name) ? `-D${name} (${advice.get(name)})` : `-D${name}`);
+        ignored.push({ key, value: text, source });
+        names.push(advice.has(name) ? `-D${name} (${advice.get(name)})` : `-D${name}`);
         continue;
       }
       // Java takes REQUIRE for require.
       const value = [convert(text), convert(text).toLowerCase()].find((one) => table[key]?.parse(one) !== undefined || !(key in table));
-      if (value === undefined) doubts.push(`${source} is ignored: its value is not valid for ${key}`);
-      else settings.set(key, { key, value, source });
+      if (value !== undefined) settings.set(key, { key, value, source });
+      else {
+        ignored.push({ key, value: text, source });
+        doubts.push(`${source} is ignored: its value is not valid for ${key}`);
+      }
     }
-    if (ignored.length > 0) doubts.push(`options in ${variable} have no effect: ${ignored.join(', ')}`);
+    if (names.length > 0) doubts.push(`options in ${variable} have no effect: ${names.join(', ')}`);
   }
-  return { settings: [...settings.values()], doubts: [...doubts, ...JVM_VARIABLES.flatMap((variable) => jvmDoubt(variable, table, env))] };
+  doubts.push(...JVM_VARIABLES.flatMap((variable) => jvmDoubt(variable, table, env)));
+  return { settings: [...settings.values()], doubts, ignored };
 }
+
+/** The options that no client reads. */
+const serverOptionsOf = (variable: string, env: Environment): JavaSetting[] =>
+  propertiesOf(variable, env).flatMap(([key, value]) =>
+    key.startsWith('tls.server.') ? [{ key, value, source: `-D${key} in ${variable}` }] : [],
+  );
 
 function jvmDoubt(variable: string, table: SettingTable, env: Environment): string[] {
   const names = propertiesOf(variable, env).flatMap(([name]) => (renamed.has(name) || isTls(name, table) ? [`-D${name}`] : []));

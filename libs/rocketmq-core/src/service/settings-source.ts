@@ -2,6 +2,7 @@ import { nearestName, parseSettings, type ParsedSettings, type SettingTable } fr
 import { readSettingsFile } from '../runtime/index.js';
 import { apacheSettings } from './apache-settings.js';
 import { javaSettings, type JavaSetting } from './java-options.js';
+import { missedProtection, misspeltRefusal } from './protections.js';
 
 export interface SettingSources {
   /** Content of a `.conf` file: Java properties. */
@@ -31,6 +32,8 @@ export interface CollectedSettings<T extends SettingTable> extends ParsedSetting
 }
 
 const PREFIX = 'ROCKETMQ_';
+/** How many characters the name of a variable may differ from that of a setting. */
+const DISTANCE_MAX = 2;
 
 /** `storePathRootDir` as the name of an environment variable: `ROCKETMQ_STORE_PATH_ROOT_DIR`; `tls.server.mode`: `ROCKETMQ_TLS_SERVER_MODE`. */
 export function environmentName(key: string, prefix = PREFIX): string {
@@ -49,7 +52,7 @@ export function environmentName(key: string, prefix = PREFIX): string {
 export function collectSettings<T extends SettingTable>(table: T, sources: SettingSources): CollectedSettings<T> {
   const { file = '', env, prefix = PREFIX, flags, ignoresJavaTls = false } = sources;
   const given = new Map<string, GivenValue>();
-  const { settings: allOfJava, doubts } = javaSettings(table, env);
+  const { settings: allOfJava, doubts, ignored } = javaSettings(table, env);
   const ofJava = allOfJava.filter(({ key }) => !ignoresJavaTls || !key.startsWith('tls.'));
   // An empty value where the setting needs one, such as `listenPort=`, is not set either.
   const set = (key: string, value: string, place: string) => {
@@ -79,8 +82,9 @@ export function collectSettings<T extends SettingTable>(table: T, sources: Setti
   doubts.push(...ofJava.filter((one) => !fromJava.includes(one)).map((one) => overridden(one, given)));
   const source = new Map([...given].map(([key, { value }]) => [key, value]));
   const parsed = parseSettings(table, source, (key) => given.get(key)?.place ?? '');
-  doubts.push(...misspelledVariables(Object.keys(env), keys, prefix, (key) => inEffect(key, table, parsed.values)));
-  return { ...parsed, given, doubts, fromJava };
+  const misspelled = misspelledVariables({ env, prefix }, keys, table, parsed.values);
+  const problems = [...parsed.problems, ...misspelled.problems, ...ignoredJavaProtections(ignored, table, parsed.values)];
+  return { ...parsed, problems, given, doubts: [...doubts, ...misspelled.doubts], fromJava };
 }
 
 /** For the warning about a misspelling of `key`: ` flushDiskType=ASYNC_FLUSH is in effect`. Empty for a secret, and for a key without a row. */
@@ -99,18 +103,36 @@ const overridden = ({ key, source }: JavaSetting, given: ReadonlyMap<string, Giv
 
 /** Only names that almost match: applications, the other server and Kubernetes (for each service) set ROCKETMQ_ variables, too. */
 function misspelledVariables(
-  names: readonly string[],
+  { env, prefix }: { readonly env: SettingSources['env']; readonly prefix: string },
   keys: readonly string[],
-  prefix: string,
-  valueOf: (key: string) => string,
-): string[] {
+  table: SettingTable,
+  values: object,
+): { problems: string[]; doubts: string[] } {
   const known = new Set(keys.map((key) => environmentName(key, prefix)));
-  return names.flatMap((name) => {
-    const rest = known.has(name) || !name.toUpperCase().startsWith(prefix) ? undefined : name.slice(prefix.length);
-    const meant = rest === undefined ? undefined : nearestName(rest, keys, 2);
-    return meant === undefined
-      ? []
-      : [`the unknown variable ${name} is ignored (did you mean ${environmentName(meant, prefix)}?${valueOf(meant)})`];
+  const [problems, doubts]: [string[], string[]] = [[], []];
+  for (const [variable, value = ''] of Object.entries(env)) {
+    if (known.has(variable) || !variable.toUpperCase().startsWith(prefix)) continue;
+    const name = variable.slice(prefix.length);
+    const meant = nearestName(name, keys, DISTANCE_MAX);
+    if (meant === undefined) continue;
+    // A value that the setting cannot have, such as that of ROCKETMQ_BROKER_NODE=2, belongs to another program.
+    const isForeign = table[meant] !== undefined && table[meant].parse(value.trim()) === undefined;
+    const protection = isForeign ? undefined : missedProtection({ name, value }, table, values, Math.min(DISTANCE_MAX, name.length / 4));
+    if (protection !== undefined) problems.push(misspeltRefusal(`the variable ${variable}`, environmentName(protection, prefix)));
+    else
+      doubts.push(
+        `the unknown variable ${variable} is ignored (did you mean ${environmentName(meant, prefix)}?${inEffect(meant, table, values)})`,
+      );
+  }
+  return { problems, doubts };
+}
+
+function ignoredJavaProtections(ignored: readonly JavaSetting[], table: SettingTable, values: object): string[] {
+  return ignored.flatMap(({ key: name, value, source }) => {
+    const meant = missedProtection({ name, value }, table, values, Math.min(DISTANCE_MAX, name.length / 4));
+    if (meant === undefined) return [];
+    const expected = Object.hasOwn(table, meant) ? ` (${table[meant]?.accepts})` : '';
+    return [`${source} would be ignored: remove it, and set ${meant}${expected} in the configuration file`];
   });
 }
 

@@ -79,6 +79,9 @@ export function createInnerNamesrv(broker: BrokerSettings, config: NamesrvConfig
   return new NameServer({
     config: { ...config, namesrvPeers: config.namesrvPeers || broker.namesrvAddr },
     queueRecordsPath: fileInStore(broker, 'brokerQueues.json'),
+    // One administrator in the settings is one account, so `updateUser` and `deleteUser` apply to both servers.
+    brokerUsersPath:
+      config.initAuthenticationUser === broker.initAuthenticationUser ? broker.authConfigPath || fileInStore(broker, '') : undefined,
     logger: named(logger),
     ...(network && { network }),
   });

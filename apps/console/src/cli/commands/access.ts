@@ -67,8 +67,8 @@ async function changeUser(
   });
   if (lists.flat().some((user) => user.username === username && user.userType === 'Super'))
     session.output.note(
-      `name servers have their own users, which were not changed. If ${username} is their initAuthenticationUser, change that setting on each of ` +
-        'them, delete config/auth.json* under their authConfigPath if they have one, and restart them. Until then, they accept the old password',
+      `separate name servers have their own users, which were not changed. If ${username} is their initAuthenticationUser, change that setting on ` +
+        'each of them and restart them. Until then, they accept the old password',
     );
   return { rows, usernames: lists.length === 0 ? undefined : lists.flat().flatMap((user) => user.username ?? []) };
 }

@@ -379,7 +379,8 @@ export const en = {
     create: 'Create user',
     username: 'Username',
     password: 'Password',
-    nameServers: 'Name servers have their own users. If their initAuthenticationUser setting defines this user, change it there too.',
+    nameServers:
+      'Separate name servers have their own users. If their initAuthenticationUser setting defines this user, change it there too.',
     keepPassword: 'Leave empty to keep the current password.',
     loss: (count: number) =>
       `The user and its permissions (${count}) will be deleted. Clients that authenticate as this user will be rejected.`,

@@ -370,7 +370,7 @@ export const zh: typeof en = {
     create: '创建用户',
     username: '用户名',
     password: '密码',
-    nameServers: 'NameServer 有独立的用户。如果其 initAuthenticationUser 配置定义了该用户，也需要在那里修改。',
+    nameServers: '单独运行的 NameServer 有自己的用户。如果其 initAuthenticationUser 配置定义了该用户，也需要在那里修改。',
     keepPassword: '留空则不修改密码。',
     loss: (count) => `该用户及其 ${count} 条权限策略将丢失，使用该用户的客户端将被拒绝。`,
     policies: '权限策略',

@@ -31,8 +31,11 @@ export const { encode: encodeAclInfo, decode: decodeAclInfo } = AclInfo;
 export const AclList = bodyOf('AclList', list(AclInfo.kind));
 export const { encode: encodeAclList, decode: decodeAclList } = AclList;
 
-/** config/auth.json, which only this project writes. Both lists are there, or the file is damaged. */
+const ConfiguredPassword = defineBody('ConfiguredPassword', { username: maybe(string), digest: maybe(string), replaces: maybe(string) });
+
+/** config/auth.json, which only this project writes. The lists `users` and `acls` are there, or the file is damaged. */
 export const AuthMetadata = defineBody('AuthMetadata', {
   users: maybe(list(UserInfo.kind)),
   acls: maybe(list(AclInfo.kind)),
+  configuredPasswords: maybe(list(ConfiguredPassword.kind)),
 });

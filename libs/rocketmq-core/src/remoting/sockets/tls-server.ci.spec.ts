@@ -132,10 +132,11 @@ describe('a server with TLS', () => {
   });
 
   describe('that wants a certificate of its clients', () => {
-    const settings = () => ({ 'tls.server.need.client.auth': 'require', 'tls.server.trustCertPath': authority.cert }) as const;
+    const settings = () =>
+      ({ 'tls.server.mode': 'enforcing', 'tls.server.need.client.auth': 'require', 'tls.server.trustCertPath': authority.cert }) as const;
 
     it.each(['TLSv1.2', 'TLSv1.3'] as const)('refuses every other client, with %s', async (version) => {
-      const port = await serve({ ...settings(), 'tls.server.mode': 'enforcing', 'tls.protocols': version });
+      const port = await serve({ ...settings(), 'tls.protocols': version });
       await expect(ask(port, authority.issue('DNS:client'))).resolves.toBe(ResponseCode.SUCCESS);
       for (const options of [{}, foreign.issue('DNS:client'), authority.issue('DNS:client', { expired: true })])
         await expect(ask(port, options)).rejects.toThrow(/client certificate/);
@@ -158,10 +159,22 @@ describe('a server with TLS', () => {
       await expect(ask(await serve(), { ca })).rejects.toThrow('not signed by a trusted certificate authority');
     });
 
-    it('does not check it when it is told so, and does without it when it is optional', async () => {
-      const unchecked = await serve({ ...settings(), 'tls.server.authClient': false });
+    it.each([
+      [{ 'tls.server.mode': undefined }, 'set tls.server.mode=enforcing'],
+      [{ 'tls.server.trustCertPath': '' }, 'set tls.server.trustCertPath'],
+      [{ 'tls.server.authClient': false }, 'set tls.server.authClient=true'],
+    ])('refuses to start with %j, which lets clients get past it', (gap, remedy) => {
+      expect(() => newTls({ ...withCertificate(local), ...settings(), ...gap })).toThrow(remedy);
+    });
+
+    it('admits clients without TLS, and logs nothing, in a permissive mode that is stated', async () => {
+      await expect(ask(await serve({ ...settings(), 'tls.server.mode': 'permissive' }))).resolves.toBe(ResponseCode.SUCCESS);
+      expect(reasons).toEqual([]);
+    });
+
+    it('does without it when it is optional, and does not check it when it is told so', async () => {
+      const unchecked = await serve({ ...settings(), 'tls.server.need.client.auth': 'optional', 'tls.server.authClient': false });
       await expect(ask(unchecked, foreign.issue('DNS:client'))).resolves.toBe(ResponseCode.SUCCESS);
-      await expect(ask(unchecked, {})).rejects.toThrow(/client certificate/);
       const optional = await serve({ ...settings(), 'tls.server.need.client.auth': 'optional' });
       await expect(ask(optional, {})).resolves.toBe(ResponseCode.SUCCESS);
       await expect(ask(optional, foreign.issue('DNS:client'))).rejects.toThrow(/client certificate/);
@@ -262,14 +275,6 @@ describe('a server with TLS', () => {
     socket.write(Buffer.from('1603010006' + '01021000' + '0303', 'hex'));
     await closed;
     expect(reasons).toEqual([expect.stringContaining('excessive message size')]);
-  });
-
-  it('warns when clients can get past the certificate that it requires', async () => {
-    await serve({ 'tls.server.need.client.auth': 'require' });
-    expect(reasons).toEqual([
-      expect.stringContaining('set tls.server.mode=enforcing'),
-      expect.stringContaining('set tls.server.trustCertPath'),
-    ]);
   });
 
   it('logs once that its certificate has expired', async () => {

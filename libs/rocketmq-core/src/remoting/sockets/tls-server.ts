@@ -4,7 +4,7 @@ import { messageOf, OperationFailed } from '../../base/index.js';
 import type { Clock, FileSystem, Logger } from '../../runtime/index.js';
 import { GRPC_AT_REMOTING_PORT, offersHttp2 } from '../grpc-knock.js';
 import { withLimitedWarnings } from '../limited-warnings.js';
-import { clientCheckGaps, materialOf, type TlsSettings, withConfigFile } from '../tls-settings.js';
+import { clientCheckProblem, materialOf, type TlsSettings, withConfigFile } from '../tls-settings.js';
 import { CertificateLoop } from './certificate-loop.js';
 import { openSslText } from './secure-context.js';
 import { isPinned } from './trust-anchors.js';
@@ -40,6 +40,8 @@ export class TlsServer {
   /** @throws OperationFailed `refused` when a certificate, a key or a setting cannot be used, `io` when a file cannot be read */
   constructor(private readonly options: TlsServerOptions) {
     this.settings = withConfigFile(options.settings, options.files);
+    const problem = clientCheckProblem(this.settings);
+    if (problem !== undefined) throw new OperationFailed('refused', problem);
     this.refusals = withLimitedWarnings(options.logger, options.clock);
     this.certificate = new CertificateLoop({ ...options, material: materialOf(this.settings, 'server') });
     if (this.certificate.context.cert !== undefined) this.server = this.createServer();
@@ -51,7 +53,6 @@ export class TlsServer {
   }
 
   start(): void {
-    for (const gap of clientCheckGaps(this.settings)) this.options.logger.log('warn', `tls.server.need.client.auth=require, but ${gap}`);
     if (this.server !== undefined) this.certificate.start(this.server);
   }
 

@@ -29,7 +29,8 @@ export async function copyUsers(call: Call, users: SavedUsers, config: BrokerCon
     const known = users.table.find(info.username ?? '');
     const user = withPassword(info, known, problems);
     if (user === undefined) return [];
-    return [{ ...user, policies: acls === undefined ? (known?.policies ?? []) : readPolicies(acls.get(user.username), problems) }];
+    const policies = acls === undefined ? (known?.policies ?? []) : readPolicies(acls.get(user.username), problems);
+    return [{ ...known, ...user, policies }];
   });
   await users.replaceAll(copies);
   if (problems.size > 0) throw new OperationFailed('refused', [...problems].join('; '));
