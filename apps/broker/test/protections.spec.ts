@@ -46,6 +46,14 @@ describe.each([
     expect(stderr).not.toContain('hidden');
   });
 
+  it('are not started without a file of Java options that has a misspelt line', async () => {
+    const [path, process] = [join(folder, 'tls.properties'), new ScriptedProcess()];
+    writeFileSync(path, 'tls.sever.mode=enforcing');
+    const env = { JAVA_OPT_EXT: `-Dtls.config.file=${path}`, ROCKETMQ_STORE_PATH_ROOT_DIR: folder };
+    const code = await run(process.door(['--listenPort=0', '--managementPort=-1'], env));
+    expect([code, process.stderr]).toEqual([1, expect.stringContaining('tls.sever.mode is not a TLS setting')]);
+  });
+
   it('are refused with a misspelt flag', async () => {
     expect(await check('', {}, ['--tls.sever.mode=enforcing'])).toMatchObject({ code: 64 });
   });

@@ -24,7 +24,12 @@ describe('the log of changes', () => {
   beforeAll(async () => {
     namesrv = new NameServer({ config: { listenPort: 0 }, logger });
     await namesrv.start();
-    const access = { authenticationEnabled: true, initAuthenticationUser: JSON.stringify(root), updateBrokerConfigEnable: true };
+    const access = {
+      authenticationEnabled: true,
+      authorizationEnabled: false,
+      initAuthenticationUser: JSON.stringify(root),
+      updateBrokerConfigEnable: true,
+    };
     const store = { storePathRootDir: '/store', mappedFileSizeCommitLog: 1 << 22, maxHashSlotNum: 100, maxIndexNum: 1000 };
     broker = new Broker({
       config: { listenPort: 0, namesrvAddr: namesrv.address, ...access, ...store },

@@ -52,7 +52,11 @@ describe('when a SYNC_MASTER answers a change, its slave has saved', () => {
   });
 
   it('a user, its password, its policy and its deletion', async () => {
-    const { master, slave } = await pair({ authenticationEnabled: true, innerClientAuthenticationCredentials: JSON.stringify(inner) });
+    const { master, slave } = await pair({
+      authenticationEnabled: true,
+      authorizationEnabled: true,
+      innerClientAuthenticationCredentials: JSON.stringify(inner),
+    });
     const { users, acls } = (await set.client({ credentials: inner })).admin();
     const atMaster = { address: master.broker.address };
     await users.create({ username: 'shop', password: 'first-password' }, atMaster);

@@ -123,4 +123,25 @@ describe('a set of three under load', () => {
       }
     });
   });
+
+  it('accepts only the new password in initAuthenticationUser after a rolling restart', async () => {
+    const access = { ...secrets('new'), initAuthenticationUser: JSON.stringify({ username: admin.accessKey, password: 'changed' }) };
+    for (const index of [0, 1, 2]) {
+      await running[index]?.stop(STOP_MS);
+      const { replica } = (running[index] = await machines.start(index, access));
+      await until(
+        'the replica is ready',
+        () => replica.readiness(),
+        ({ status }) => status === 'up',
+      );
+    }
+    const acceptedBy = ({ replica }: (typeof running)[number]) =>
+      [admin.secretKey, 'changed'].filter((password) => replica.mayRead({ username: admin.accessKey, password, address: '127.0.0.1' }));
+    await until(
+      'the slaves have copied the password',
+      () => running.map(acceptedBy),
+      (lists) => !lists.flat().includes(admin.secretKey),
+    );
+    expect(running.map(acceptedBy)).toEqual([['changed'], ['changed'], ['changed']]);
+  });
 });

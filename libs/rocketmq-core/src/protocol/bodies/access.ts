@@ -31,7 +31,11 @@ export const { encode: encodeAclInfo, decode: decodeAclInfo } = AclInfo;
 export const AclList = bodyOf('AclList', list(AclInfo.kind));
 export const { encode: encodeAclList, decode: decodeAclList } = AclList;
 
-const ConfiguredPassword = defineBody('ConfiguredPassword', { username: maybe(string), digest: maybe(string), replaces: maybe(string) });
+export const ConfiguredPassword = defineBody('ConfiguredPassword', {
+  username: maybe(string),
+  digest: maybe(string),
+  replaces: maybe(string),
+});
 
 /** config/auth.json, which only this project writes. The lists `users` and `acls` are there, or the file is damaged. */
 export const AuthMetadata = defineBody('AuthMetadata', {

@@ -1,4 +1,4 @@
-import { AclInfo, UserInfo } from './access.js';
+import { AclInfo, ConfiguredPassword, UserInfo } from './access.js';
 import { int, intMap, list, map, offset } from './body-kinds.js';
 import { always, defineBody } from './define-body.js';
 import { SetMessageRequestModeRequestBody } from './pop.js';
@@ -14,4 +14,6 @@ export const StoredTables = defineBody('StoredTables', {
   offsetTable: always(map(intMap(offset)), new Map()),
   users: always(list(UserInfo.kind), []),
   acls: always(list(AclInfo.kind), []),
+  // Not imported, because it describes the settings of the broker that wrote the file.
+  configuredPasswords: always(list(ConfiguredPassword.kind), []),
 });
