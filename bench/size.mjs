@@ -100,7 +100,7 @@ async function sendRetryAndDeadLetter(wire, group) {
 async function fill({ wire }) {
   await inParallel(topics, (i) => wire.createTopic(`Topic-${i}`));
   await inParallel(topics, (i) => wire.createGroup(groupOf(i)));
-  // Retention will delete the first segment, which contains no waiting message.
+  // Retention can delete the first segment, which contains a backlog but no delayed message.
   for (let i = 0; i < 8; i++) await send(wire, queueOf(i), SEGMENT_SIZE / 8);
   await inParallel(topics * QUEUES, async (i) => {
     await send(wire, queueOf(i));
@@ -162,8 +162,12 @@ const steps = {
   },
   async retention({ wire, broker }) {
     const deleted = printed(broker, /deleted a commit log file/);
+    const decided = printed(broker, /expired files are kept|deleted a commit log file/);
     await wire.done(protocol.UpdateBrokerConfig, {}, Buffer.from('fileReservedTime=0'));
     await wire.done(protocol.DeleteExpiredCommitlog, {});
+    await decided;
+    // Another build may lack this setting, and has then deleted the file already.
+    await wire.ask(protocol.UpdateBrokerConfig, {}, Buffer.from('keepUnconsumedMessages=false'));
     await deleted;
     await sleep(Math.max(3000, topics));
   },

@@ -193,6 +193,25 @@ groups:
           summary: The group {{ $labels.consumer_group }} has new dead letters.
           action: Check the failure reasons in the console, fix the cause, and resend the dead letters.
           runbook_url: docs/alerts.md#a-group-has-dead-letters
+      - alert: RocketMQBacklogKept
+        expr: max by (job, topic, consumer_group) (rocketmq_kept_backlog_messages) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Expired files are kept, because the group {{ $labels.consumer_group }} has not consumed their messages of the topic {{ $labels.topic }}.
+          action: Start the group's consumers before the disk is nearly full, or delete the group if it is no longer used.
+          runbook_url: docs/alerts.md#a-backlog-keeps-expired-files
+      - alert: RocketMQBacklogDeleted
+        # The first loss creates the series.
+        expr: |
+          count by (job, topic, consumer_group) (
+            delta(rocketmq_expired_backlog_messages[10m]) > 0
+            or (rocketmq_expired_backlog_messages > 0 unless last_over_time(rocketmq_expired_backlog_messages[5m] offset 10m))
+          )
+        labels: { severity: critical }
+        annotations:
+          summary: Messages of the topic {{ $labels.topic }} were deleted before the group {{ $labels.consumer_group }} had consumed them.
+          action: Enlarge the volume and start the group's consumers, or delete the group if it is no longer used.
+          runbook_url: docs/alerts.md#a-backlog-keeps-expired-files
       - alert: RocketMQTransactionUndecided
         # The broker counts only those that have been undecided for ten minutes.
         expr: sum by (job, topic, producer_group) (rocketmq_undecided_transactions) > 0

@@ -26,6 +26,8 @@ function busyBroker(replication: Partial<MetricsSource['replication']>): Metrics
     timer: { counts, distribution: [[5, 1]] },
     pop: { heldCount: 0, retryCount: 0, limitedCount: 0 },
     transactions: { ...counts, ends: { commit: byTopic, rollback: byTopic, abandoned: byTopic } },
+    keptBacklogs: [{ topic: 'T', group: 'G', count: 1 }],
+    expiredBacklogs: [{ topic: 'T', group: 'G', count: 1 }],
     undecidedTransactions: [{ topic: 'T', group: 'G', count: 1, sinceMs: 0 }],
     clock: { now: () => 1 },
     logStartMs: 1,

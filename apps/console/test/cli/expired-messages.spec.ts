@@ -14,9 +14,10 @@ let client: ClientInstance;
 let producer: Producer;
 let env: Record<string, string>;
 let backupMs: number;
+let whileKept: { warnings: string[]; problems: unknown };
 const files = new MemoryFileSystem();
 const warnings: string[] = [];
-const logger = { log: (level: string, text: string) => void (level === 'warn' && text.includes('retention') && warnings.push(text)) };
+const logger = { log: (level: string, text: string) => void (level === 'warn' && /retention|are kept/.test(text) && warnings.push(text)) };
 
 async function startBroker(settings: object): Promise<void> {
   const sizes = { mappedFileSizeCommitLog: SEGMENT_SIZE, maxMessageSize: SEGMENT_SIZE / 2, maxHashSlotNum: 100, maxIndexNum: 1000 };
@@ -39,7 +40,7 @@ async function sendOrders(count: number): Promise<void> {
   for (let sent = 0; sent < count; sent += 1) await producer.send({ topic: 'orders', body: 'order' });
 }
 
-/** Two groups stop after 2 of 8 orders, and `billing` consumes them all. Retention then deletes all 8. */
+/** Two groups stop after 2 of 8 orders, and `billing` consumes them all. Retention keeps their file until the disk is nearly full. */
 beforeAll(async () => {
   nameServer = new NameServer({ config: { listenPort: 0 }, files: new MemoryFileSystem() });
   await nameServer.start();
@@ -58,12 +59,23 @@ beforeAll(async () => {
   for (let sent = 0; sent < 3; sent += 1) await producer.send({ topic: 'traffic', body: 'x'.repeat(30_000) });
   await client['calls'].ask(broker.address, DeleteExpiredCommitlog, {}, { timeoutMs: 5000 });
   await eventually(() => warnings.length >= modes.length);
+  whileKept = { warnings: warnings.splice(0), problems: await jsonRows('problems -g by-queue', { env }) };
+  files.space.free = files.space.total * 0.14;
+  await eventually(() => warnings.length >= modes.length);
+  files.space.free = files.space.total;
 });
 
 afterAll(async () => {
   await client.shutdown(0);
   await broker.stop(0);
   await nameServer.stop(0);
+});
+
+describe('messages that retention keeps', () => {
+  it('are logged and listed with their group and the remedy', () => {
+    const text = expect.stringMatching(/6 messages of the topic orders .* start its consumers .* or delete the group/) as unknown;
+    expect(whileKept).toEqual({ warnings: [text, text], problems: [{ kind: 'kept-backlog', group: 'by-queue', text }] });
+  });
 });
 
 describe('messages that retention has deleted', () => {

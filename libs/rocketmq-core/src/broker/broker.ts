@@ -319,6 +319,7 @@ export class Broker {
     return [
       { name: 'store', start: () => store.open(), stop: () => store.close() },
       { name: 'tables', start: () => tables.start(), stop: () => tables.stop() },
+      { name: 'expired backlogs', start: () => parts.waiting.expired.load(), stop: () => undefined },
       { name: 'users', start: () => this.openUsers(), stop: () => undefined },
       { name: 'consumer filters', start: () => parts.filtering.start(), stop: () => parts.filtering.stop() },
       { name: 'queue locks', start: () => parts.savedLocks?.start(), stop: () => parts.savedLocks?.stop() },

@@ -1,7 +1,7 @@
 // Names under which clients keep data in messages and on name servers.
-import { type MessageQueue, REDRIVE_SUFFIX } from '../protocol/index.js';
+import type { MessageQueue } from '../protocol/index.js';
 
-export { DEAD_LETTER_REASON } from '../protocol/index.js';
+export { DEAD_LETTER_REASON, progressGroupOf, TOOLS_GROUP } from '../protocol/index.js';
 
 /**
  * Property of a dead letter that was consumed and failed again: the topic that the message was first sent to. RETRY_TOPIC then names the dead-letter
@@ -19,13 +19,8 @@ export const ORDER_NAMESPACE = 'ORDER_TOPIC_CONFIG';
 /** The name servers store the plans in this namespace, by topic. */
 export const DOUBLING_NAMESPACE = 'NEST_QUEUE_DOUBLING';
 
-/** A group that every broker knows, for tools. As Java: MixAll.TOOLS_CONSUMER_GROUP. */
-export const TOOLS_GROUP = 'TOOLS_CONSUMER';
 /** As Java: MixAll.CLIENT_INNER_PRODUCER_GROUP. */
 export const INNER_PRODUCER_GROUP = 'CLIENT_INNER_PRODUCER';
-
-/** The group under which the states of the dead letters of a group are stored. */
-export const progressGroupOf = (group: string): string => group + REDRIVE_SUFFIX;
 
 /** Property of a resent message: the position of the dead letter. Copies that were made twice can be recognised by it. */
 export const REDRIVEN_FROM = 'redrivenFrom';

@@ -55,9 +55,12 @@ export const REVIVE_TOPIC_PREFIX = `${SYSTEM_TOPIC_PREFIX}REVIVE_LOG_`;
 /** Whether the offsets of the group are the progress of the broker itself, which no consumer commits. */
 export const isBrokerGroup = (group: string): boolean => group === TRANSACTION_GROUP || group === REVIVE_GROUP;
 
+/** A group that every broker knows, for tools. As Java: MixAll.TOOLS_CONSUMER_GROUP. */
+export const TOOLS_GROUP = 'TOOLS_CONSUMER';
+
 /** Groups that exist without being created. As Java: MixAll.isPredefinedGroup and the defaults of SubscriptionGroupManager. */
 export const predefinedGroups: ReadonlySet<string> = new Set([
-  'TOOLS_CONSUMER',
+  TOOLS_GROUP,
   'FILTERSRV_CONSUMER',
   'SELF_TEST_C_GROUP',
   'CID_ONS-HTTP-PROXY',
@@ -116,6 +119,8 @@ const NEW_GROUP_LENGTH_MAX = 120;
 const GROUP_LENGTH_MAX = 255;
 /** Clients append it to a group for the states of its dead letters, so it does not count towards the length of a new name. */
 export const REDRIVE_SUFFIX = '_redrive';
+/** The group under which the states of the dead letters of a group are stored. */
+export const progressGroupOf = (group: string): string => group + REDRIVE_SUFFIX;
 
 const POP_RETRY_TOPIC_V2 = /^%RETRY%[%|\w-]+\+[%|\w-]+$/;
 

@@ -16,7 +16,7 @@ import { ConsumeQueueBuilder, type Builder } from './dispatch/builders.js';
 import { ReputLoop } from './dispatch/reput-loop.js';
 import { MessageIndex } from './index-file/message-index.js';
 import { storePaths, type StorePaths } from './paths.js';
-import type { ArrivalListener, ExpiryListener, OwedMessages } from './ports.js';
+import type { ArrivalListener, ExpiryPolicy, OwedMessages } from './ports.js';
 import { DamageReport } from './reading/damage-report.js';
 import { MessageReader } from './reading/message-reader.js';
 import { ScrubLoop } from './reading/scrub-loop.js';
@@ -41,7 +41,7 @@ export interface MessageStoreOptions {
   /** Retention keeps the segments of these messages. Default: no message is owed. */
   readonly owed?: OwedMessages;
   /** @internal */
-  readonly expiry?: ExpiryListener;
+  readonly expiry?: () => ExpiryPolicy;
   /** Default: appends wait for no replica. */
   readonly replication?: StoreReplication | undefined;
   /** Called when appends continue after `writeBlockedSinceMs` had a value. */

@@ -100,7 +100,8 @@ describe('retention of messages that the broker owes', () => {
     expect(firstOffset(slave)).toBe(0);
   });
 
-  it('keeps the file of a popped message while it is invisible', async () => {
+  it('keeps the file of a popped message while it is invisible, also without keepUnconsumedMessages', async () => {
+    await master.runAs('ASYNC_MASTER', { keepUnconsumedMessages: false });
     await send('a', {});
     await master.caller.call(protocol.PopMessage, { ...PLAIN_POP, consumerGroup: 'G', topic: 'T', invisibleTime: 2000 });
     await fill();

@@ -69,6 +69,8 @@ const deployment: Scene = {
 const DAY = 86_400;
 const epoch = 'rocketmq_controller_master_epoch';
 const deadLetters = 'rocketmq_send_to_dlq_messages_total{is_system="false"}';
+const kept = 'rocketmq_kept_backlog_messages{topic="orders",consumer_group="billing"}';
+const expired = 'rocketmq_expired_backlog_messages{topic="orders",consumer_group="billing"}';
 const undecided = 'rocketmq_undecided_transactions{topic="refunds",producer_group="shop"}';
 const abandoned = 'rocketmq_abandoned_transactions_total{topic="refunds"}';
 const cases: Readonly<Record<string, Cases>> = {
@@ -119,6 +121,15 @@ const cases: Readonly<Record<string, Cases>> = {
     fires: [{ [deadLetters]: '4x27 5x2' }, { [deadLetters]: '_x28 1x2' }],
     // Old letters, a failed scrape, and the sample of a broker without any letters.
     silent: [{ [deadLetters]: '4x30' }, { [deadLetters]: '4x19 stale 4x9' }, { rocketmq_send_to_dlq_messages_total: '_x28 0x2' }],
+  },
+  RocketMQBacklogKept: {
+    fires: [{ [kept]: '_x28 20x2' }],
+    // A backlog that has been consumed, and the sample of a broker without any.
+    silent: [{ [kept]: '20x19 stale' }, { rocketmq_kept_backlog_messages: '0x30' }],
+  },
+  RocketMQBacklogDeleted: {
+    fires: [{ [expired]: '4x27 5x2' }, { [expired]: '_x28 1x2' }],
+    silent: [{ [expired]: '4x30' }, { [expired]: '4x19 stale 4x9' }, { rocketmq_expired_backlog_messages: '_x28 0x2' }],
   },
   RocketMQTransactionUndecided: {
     fires: [{ [undecided]: '_x28 1x2' }],

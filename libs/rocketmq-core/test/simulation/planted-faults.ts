@@ -1,3 +1,5 @@
+import { PendingMessages } from '../../src/broker/retention/pending-messages.js';
+import { WaitingMessages } from '../../src/broker/retention/waiting-messages.js';
 import { InheritedLocks } from '../../src/broker/clients/inherited-locks.js';
 import { TimerDequeue } from '../../src/broker/delay/timer-dequeue.js';
 import { TimerEnqueue } from '../../src/broker/delay/timer-enqueue.js';
@@ -165,6 +167,9 @@ export const plantedFaults = {
       },
     })),
   'retention deletes a timer message that waits': () => patch(OwedGuard, () => ({ holds: () => Promise.resolve(false) })),
+  'retention deletes a pending dead letter': () => patch(PendingMessages, () => ({ expiringQueues: () => Promise.resolve([]) })),
+  'a dead letter is deleted before its copy is stored': () => patch(PendingMessages, () => ({ owed: () => [] })),
+  'retention deletes a backlog although the disk has room': () => patch(WaitingMessages, () => ({ keeps: () => Promise.resolve(false) })),
   ...plantedLockFaults,
   ...plantedPopFaults,
   ...plantedHealthFaults,
@@ -195,6 +200,9 @@ const profilesNeededBy: Partial<Record<PlantedFault, readonly Profile[]>> = {
   'a consumer keeps its offset in a deleted topic': ['aging'],
   'retention deletes unconfirmed records': ['expiring'],
   'retention deletes a timer message that waits': ['owing'],
+  'retention deletes a pending dead letter': ['keeping'],
+  'a dead letter is deleted before its copy is stored': ['keeping'],
+  'retention deletes a backlog although the disk has room': ['keeping'],
   'a timer wheel is trusted although it was copied before its checkpoint': ['deferring'],
   'a replica does not report that it lacks the start of the log': ['plain'],
   'the timer skips the ticks over which the clock has jumped': ['deferring'],

@@ -25,7 +25,6 @@ const TIMEOUT_MS = 5000;
 /** Most records have one size, so that logs that have parted still have their records at the same offsets. */
 const USUAL_SIZE = 20;
 const SEND = { producerGroup: PRODUCER_GROUP, defaultTopic: 'TBW102', defaultTopicQueueNums: QUEUE_COUNT, flag: 0 };
-const PULL = { ...PLAIN_PULL, consumerGroup: CONSUMER_GROUP };
 const QUERY = { maxNum: 32, beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER, _UNIQUE_KEY_QUERY: true };
 
 const keyOf = (body: string) => body.padStart(32, '0');
@@ -84,10 +83,11 @@ export class Sender {
   }
 
   /** @returns no offsets without an answer that has them */
-  async pull(machine: Machine, { topic, queueId }: Queue, queueOffset: number) {
-    const answer = await this.call(machine, PullMessage, { ...PULL, topic, queueId, queueOffset });
+  async pull(machine: Machine, { topic, queueId }: Queue, queueOffset: number, consumerGroup = CONSUMER_GROUP) {
+    const answer = await this.call(machine, PullMessage, { ...PLAIN_PULL, consumerGroup, topic, queueId, queueOffset });
     const records = answer?.code === ResponseCode.SUCCESS ? readRecords(answer.body ?? Buffer.alloc(0)) : [];
-    return { records, minOffset: answer?.header.minOffset, nextOffset: answer?.header.nextBeginOffset };
+    const { minOffset, maxOffset, nextBeginOffset: nextOffset } = answer?.header ?? {};
+    return { records, code: answer?.code, minOffset, maxOffset, nextOffset };
   }
 
   /** @param read pulls once, and returns the next offset */

@@ -30,6 +30,8 @@ const QUIET_MS = 3000;
 const RESTORE = 'return of one from a snapshot, kill of the others';
 /** Above the time after which the controllers have saved a confirm offset. */
 const SNAPSHOT_AGE_MS = 3000;
+/** Long enough for dead letters to be copied several times before the first fault. */
+const KEEPING_MAX_MS = 15_000;
 const FAULT_DURATIONS_MS = [100, 1500, 5000, 8000];
 
 const usualProfiles: readonly Profile[] = [
@@ -48,6 +50,7 @@ export function profileOf(seed: number): Profile {
   if (seed % 16 === 6) return seed % 48 === 38 ? 'owing' : 'aging';
   if (seed % 16 === 11 || seed % 16 === 15) return 'ordering';
   if (seed % 16 === 8 || seed % 16 === 13) return 'popping';
+  if (seed % 16 === 10) return 'keeping';
   if (seed % 16 === 9) return 'ailing';
   return usualProfiles[seed % usualProfiles.length] ?? 'plain';
 }
@@ -140,6 +143,7 @@ export class Simulation {
     };
     const stage = { machines, network, random, operator, auditor, workload, ...steps };
     if (workload.quiet !== undefined) await new Aging(stage, workload.quiet).run();
+    if (workload.keeping !== undefined) await this.advance(random.below(KEEPING_MAX_MS));
     if (profileOf(this.seed) === 'ailing') await ail(stage, ailmentOf(this.seed));
     if (profileOf(this.seed) === 'deferring' && random.below(2) === 0) await replaceByCopy(stage);
     if (profileOf(this.seed) === 'plain' && random.below(2) === 0) await replaceByLastSegment(stage);
@@ -149,6 +153,7 @@ export class Simulation {
     const { random, workload } = this;
     // A few kinds for each run make their combinations more frequent than all kinds would.
     const kinds = Array.from({ length: 4 }, () => pick(random, faultNames));
+    if (workload.keeping !== undefined && random.below(2) === 0) kinds.push('full disk');
     workload.defers = true;
     workload.hasSteadyClocks = !kinds.some((kind) => kind.startsWith('clock jump'));
     if (this.isSetFull && random.below(this.isVolatile ? 2 : 6) === 0) await this.injectLoss(pick(random, this.lossFaults));
@@ -187,6 +192,7 @@ export class Simulation {
     const { victim } = scene;
     this.note(`FAULT ${name} at ${victim.host}`);
     this.injected.push(name);
+    if (name === 'full disk' && this.workload.keeping !== undefined) this.workload.keeping.hadFullDisk = true;
     const end = faults[name](scene);
     this.openFaults += 1;
     scheduler.after(random.below(pick(random, FAULT_DURATIONS_MS)), () => {
@@ -212,6 +218,7 @@ export class Simulation {
     workload.isReading = false;
     await this.waitFor('the logs are equal', () => this.isSetFull && areEqual(this.logs()), QUIET_MS);
     for (const machine of machines) auditor.checkReadable(machine, await this.scheduler.until(workload.readAll(machine)));
+    if (workload.keeping !== undefined) for (const machine of machines) await this.scheduler.until(workload.keeping.check(machine));
     await this.scheduler.until(workload.checkIndex(pick(this.random, machines)));
     workload.isSending = workload.isReading = true;
   }
@@ -281,6 +288,7 @@ export class Simulation {
 
   private auditLog(host: string, message: string, fields: Parameters<Logger['log']>[2]): void {
     if (message === 'deleted a commit log file') this.auditor.expire(host, Number(fields?.minOffset));
+    if (message.startsWith('retention has deleted')) this.workload.keeping?.noteLoss(host);
     if (message === 'the sync-state set has changed') this.auditor.checkMembers();
     if (reportsDamage(message) && !this.machines.some((one) => one.host === host && one.isDamaged))
       this.auditor.fail(`false alarm at ${host}: ${message} ${JSON.stringify(fields)}`);

@@ -5,6 +5,7 @@ import { nameOf, type Auditor, type Sighting } from './auditor.js';
 import { ChangeLoad, changingConfig } from './change-load.js';
 import { DeferredLoad, deferringConfig } from './deferred-load.js';
 import { pick } from './faults.js';
+import { KeepingLoad } from './keeping-load.js';
 import type { Machine } from './machine.js';
 import { orderingConfig, OrderlyLoad } from './orderly-load.js';
 import { PopLoad } from './pop-load.js';
@@ -29,6 +30,7 @@ export const profiles = {
   plain: {},
   deferring: deferringConfig,
   expiring: { fileReservedTime: 0, deleteWhen: '', cleanResourceInterval: 1000 },
+  keeping: { fileReservedTime: 0, deleteWhen: '', cleanResourceInterval: 500, flushConsumeQueueThoroughInterval: 1000 },
   recreating: {},
   popping: {},
   changing: changingConfig,
@@ -56,6 +58,7 @@ export class Workload {
   readonly quiet: QuietLoad | undefined;
   readonly orderly: OrderlyLoad | undefined;
   readonly deferred: DeferredLoad | undefined;
+  readonly keeping: KeepingLoad | undefined;
   private readonly sender: Sender;
   private readonly recreated: RecreatedLoad | undefined;
   private readonly popped: PopLoad | undefined;
@@ -75,6 +78,7 @@ export class Workload {
     this.orderly = profile === 'ordering' ? new OrderlyLoad(network, machines, auditor) : undefined;
     this.quiet = ages ? new QuietLoad(network, machines, auditor, this) : undefined;
     this.popped = profile === 'popping' ? new PopLoad(network, machines, auditor, this) : undefined;
+    this.keeping = profile === 'keeping' ? new KeepingLoad(network, machines, auditor, this) : undefined;
     this.queues = [...queuesOf(TOPIC), ...(this.deferred?.queues ?? [])];
   }
 
@@ -83,6 +87,7 @@ export class Workload {
     this.popped?.start(this.sender.stored);
     this.quiet?.start();
     this.orderly?.start();
+    this.keeping?.start();
     if (this.profile === 'changing') new ChangeLoad(this.network, this.machines, this.auditor, this).start();
     this.step();
   }
@@ -136,7 +141,7 @@ export class Workload {
   }
 
   private get fillsSegments(): boolean {
-    return this.profile === 'expiring' || (this.quiet !== undefined && !this.defers);
+    return this.profile === 'expiring' || this.profile === 'keeping' || (this.quiet !== undefined && !this.defers);
   }
 
   private async send(machine: Machine): Promise<void> {
@@ -144,7 +149,7 @@ export class Workload {
     const { random } = this.network;
     if (defers && deferred !== undefined && random.below(2) === 0) return deferred.send(machine, this.hasSteadyClocks);
     const isLarge = random.below(this.fillsSegments ? 2 : 10) === 0;
-    const isDelayed = defers && profile !== 'expiring' && random.below(4) === 0;
+    const isDelayed = defers && !this.fillsSegments && random.below(4) === 0;
     const draft = { body: sender.nextBody(), ...(isLarge && { size: LARGE_SIZE }), ...(isDelayed && { deferral: { DELAY: '1' } }) };
     if ((await sender.send(machine, draft)) !== undefined && isDelayed) this.auditor.due.add(nameOf({ topic: TOPIC, body: draft.body }));
   }

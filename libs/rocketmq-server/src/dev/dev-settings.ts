@@ -15,7 +15,8 @@ export const devBrokerSettings: Partial<BrokerConfig> = {
   unlockQueuesOnDisconnect: true,
   // Some file systems and most backups allocate sparse files in full.
   ...smallFileSizes,
-  // The disk of a laptop is often 90 % full, and the machine sleeps at 4 o'clock.
+  // The disk of a laptop is often 90 % full, and the machine sleeps at 4 o'clock. The groups of past experiments must not fill it.
   diskSpaceAmpleSize: 1024 * MIB,
+  keepUnconsumedMessages: false,
   deleteWhen: Array.from({ length: 24 }, (_, hour) => hour).join(';'),
 };

@@ -121,7 +121,7 @@ async function problemRows(session: Session, group: string) {
 const problems = defineCommand({
   name: 'problems',
   summary:
-    'List brokers that refuse messages, the problems that running applications report through their consumers, expired backlogs, undecided and abandoned transactions, and incomplete or waiting replicas',
+    'List brokers that refuse messages, the problems that running applications report through their consumers, kept and deleted backlogs, undecided and abandoned transactions, and incomplete or waiting replicas',
   options: { consumerGroup: optional('g', name, 'ask only the consumers of this group') },
   async run({ consumerGroup }, session) {
     const { catalog } = session.admin;

@@ -1,10 +1,10 @@
 import { PropertyName, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
 import { nextTurn, type TurnClock } from '../../runtime/index.js';
 import type { MessageStore, TimerEntry } from '../../store/index.js';
+import { indexedRecords } from '../readers/indexed-records.js';
 import type { QueueReader } from '../readers/queue-reader.js';
 import { isOfDeletedTopic } from './delivery.js';
 import { entryOf, outMsOfMessage, realTopicOf } from './timer-entry.js';
-import { indexedRecords } from './timer-recalls.js';
 
 interface Parts {
   readonly store: Pick<MessageStore, 'maxQueueOffset' | 'queryByKey' | 'deletedBefore'>;
@@ -31,7 +31,7 @@ const rollsOf = ({ properties }: MessageExt): number => Number(properties.get(Pr
 /** Whether the index shows that the message has entered the timer again. @throws OperationFailed `io` */
 export async function hasRolled(message: MessageExt, store: Pick<MessageStore, 'queryByKey'>): Promise<boolean> {
   const uniqueKey = message.properties.get(PropertyName.UNIQ_KEY);
-  const records = uniqueKey === undefined ? [] : await indexedRecords(uniqueKey, store);
+  const records = uniqueKey === undefined ? [] : await indexedRecords(TIMER_TOPIC, uniqueKey, store);
   const later = records.filter(({ physicalOffset }) => physicalOffset > message.physicalOffset);
   return later.some((record) => rollsOf(record) > rollsOf(message) && idOf(record) === idOf(message));
 }
@@ -90,7 +90,7 @@ export class ExpectedRolls {
   }
 
   private async hasIndexedCopy({ id, uniqueKey, entry }: ExpectedRoll): Promise<boolean> {
-    const records = uniqueKey === undefined ? [] : await indexedRecords(uniqueKey, this.parts.store);
+    const records = uniqueKey === undefined ? [] : await indexedRecords(TIMER_TOPIC, uniqueKey, this.parts.store);
     return records.some((record) => record.physicalOffset > entry.physicalOffset && idOf(record) === id);
   }
 }

@@ -1,8 +1,6 @@
-import { decodeRecord, PropertyName, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
+import { PropertyName, TIMER_TOPIC, type MessageExt } from '../../protocol/index.js';
 import type { MessageStore } from '../../store/index.js';
-
-/** The newest records of a message are enough, because its recall rolls as often as it does. */
-const RECORDS_MAX = 32;
+import { indexedRecords } from '../readers/indexed-records.js';
 
 export const isRecall = (message: MessageExt): boolean => message.properties.has(PropertyName.TIMER_DEL_UNIQKEY);
 
@@ -18,18 +16,14 @@ export function isRecalled(message: MessageExt, recalled: ReadonlySet<string>): 
   return [key, `${message.properties.get(PropertyName.REAL_TOPIC)}+${key}`].some((form) => recalled.has(inTopicOf(message, form)));
 }
 
-/** The newest records in the timer's topic with a UNIQ_KEY. @throws OperationFailed `io` */
-export async function indexedRecords(key: string, store: Pick<MessageStore, 'queryByKey'>): Promise<MessageExt[]> {
-  const query = { topic: TIMER_TOPIC, key, type: 'unique', maxNum: RECORDS_MAX, beginMs: 0, endMs: Number.MAX_SAFE_INTEGER } as const;
-  return (await store.queryByKey(query)).records.map((record) => decodeRecord(record));
-}
-
 /** Looks for a recall without the wheel. The index has it under the UNIQ_KEY of its message. @throws OperationFailed `io` */
 export async function hasIndexedRecall(message: MessageExt, store: Pick<MessageStore, 'queryByKey'>): Promise<boolean> {
   const key = message.properties.get(PropertyName.UNIQ_KEY);
   if (key === undefined || isRecall(message)) return false;
   const outMs = message.properties.get(PropertyName.TIMER_OUT_MS);
-  const ofSameTick = (await indexedRecords(key, store)).filter(({ properties }) => properties.get(PropertyName.TIMER_OUT_MS) === outMs);
+  const ofSameTick = (await indexedRecords(TIMER_TOPIC, key, store)).filter(
+    ({ properties }) => properties.get(PropertyName.TIMER_OUT_MS) === outMs,
+  );
   return isRecalled(message, new Set(ofSameTick.filter(isRecall).map(targetOf)));
 }
 

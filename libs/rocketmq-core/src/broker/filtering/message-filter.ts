@@ -1,8 +1,13 @@
 import {
+  COPIED_FORWARD,
+  isCopiedForwardTopic,
   isPopRetryOfOtherGroup,
+  isPredefinedGroup,
   isRetryTopic,
+  parseForwardCopy,
   PropertyName,
   propertyOf,
+  REDRIVE_SUFFIX,
   RETRY_PREFIX,
   type SubscriptionData,
 } from '../../protocol/index.js';
@@ -52,6 +57,21 @@ export const withoutForeignRetries = (retryTopic: string, { matches, matchesProp
   matches,
   matchesProperties: (text) => !isPopRetryOfOtherGroup(retryTopic, (name) => propertyOf(text, name)) && matchesProperties?.(text) !== false,
 });
+
+/** Leaves out the copies of dead letters and abandoned transactions if an earlier record of their message reaches the group. */
+export function withoutForwardCopies(
+  { group, topic }: { readonly group: string; readonly topic: string },
+  filter: MessageFilter,
+  log: { readonly minPhysicalOffset: number },
+): MessageFilter {
+  // Tools read by offset, and know the states of the records.
+  if (!isCopiedForwardTopic(topic) || isPredefinedGroup(group) || group.endsWith(REDRIVE_SUFFIX)) return filter;
+  const isRepeat = (text: string) => {
+    const copy = parseForwardCopy(propertyOf(text, COPIED_FORWARD));
+    return copy !== undefined && (copy.sourceOffset >= log.minPhysicalOffset || copy.readers.includes(group));
+  };
+  return { ...filter, matchesProperties: (text) => !isRepeat(text) && filter.matchesProperties?.(text) !== false };
+}
 
 /** For two filters by tags, or two by SQL. */
 export const eitherFilter = (a: MessageFilter, b: MessageFilter): MessageFilter => ({

@@ -3,7 +3,7 @@ import type { Clock, Random } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { BrokerConfig } from '../config/broker-config.js';
-import type { MessageFilter } from '../filtering/message-filter.js';
+import { type MessageFilter, withoutForwardCopies } from '../filtering/message-filter.js';
 import type { GroupTable } from '../tables/group-table.js';
 import type { OffsetTable } from '../offsets/offset-table.js';
 import type { PopQueueState } from '../offsets/pop-queue-state.js';
@@ -28,7 +28,7 @@ export interface PopSourcesOptions extends MemberFilterOptions {
     BrokerConfig,
     'popFromRetryProbability' | 'popFromRetryProbabilityForPriority' | 'priorityOrderAsc' | 'initPopOffsetByCheckMsgInMem'
   >;
-  readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset'>;
+  readonly store: Pick<MessageStore, 'minPhysicalOffset' | 'minQueueOffset' | 'maxQueueOffset' | 'nextQueueOffset'>;
   readonly topics: Pick<TopicTable, 'find'>;
   readonly groups: Pick<GroupTable, 'find'>;
   readonly offsets: OffsetTable;
@@ -54,7 +54,8 @@ export class PopSources {
   of(selection: Selection, admitted: Admitted): Source[] {
     const { config, random } = this.options;
     const { topic, group } = admitted;
-    const filter = memberFilter(admitted, this.options);
+    const subscriber = { group: admitted.group.groupName, topic: admitted.topic.topicName };
+    const filter = withoutForwardCopies(subscriber, memberFilter(admitted, this.options), this.options.store);
     const hasPriorities = topic.attributes.get('message.type') === 'PRIORITY' && selection.isOrdered !== true;
     const isByPriority = hasPriorities && random.below(100) < Number(group.attributes.get('priority.factor') ?? 100);
     const queueIds = selection.queueId >= 0 ? [selection.queueId] : this.queueOrder(topic, isByPriority);

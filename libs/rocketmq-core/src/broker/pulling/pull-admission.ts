@@ -26,6 +26,7 @@ import {
   tagFilter,
   usesOriginalFilter,
   withoutForeignRetries,
+  withoutForwardCopies,
 } from '../filtering/message-filter.js';
 import type { GroupTable } from '../tables/group-table.js';
 import type { TopicTable } from '../tables/topic-table.js';
@@ -51,6 +52,7 @@ export interface PullAdmissionOptions {
   readonly consumers: ConsumerTable;
   readonly filters: Pick<FilterTable, 'find'>;
   readonly expressions: Pick<SqlFilterTable, 'compile'>;
+  readonly store: { readonly minPhysicalOffset: number };
   /** Monotonic milliseconds. */
   readonly monotonic: () => number;
   /** Read at every use: they may change while the broker runs. */
@@ -105,7 +107,9 @@ export function pullAdmission(
     const rejected = settings.rejectPullConsumerEnable ? rejectUnregisteredConsumer(options, request, group.groupName) : undefined;
     const { topicName } = topic;
     const isOwnRetryTopic = isRetryTopic(topicName) && topicName === retryTopic(group.groupName);
-    const filter = isOwnRetryTopic ? withoutForeignRetries(topicName, wanted.filter) : wanted.filter;
+    const filter = isOwnRetryTopic
+      ? withoutForeignRetries(topicName, wanted.filter)
+      : withoutForwardCopies({ group: group.groupName, topic: topicName }, wanted.filter, options.store);
     return rejected ?? { kind: 'admitted', group, topic, queueId, filter };
   };
 }

@@ -1,5 +1,15 @@
 import { OperationFailed } from '../../base/index.js';
-import { offsetMessageId, PropertyName, SCHEDULE_TOPIC, TIMER_TOPIC, TRANS_HALF_TOPIC, type MessageExt } from '../../protocol/index.js';
+import {
+  isDlqTopic,
+  TRANS_CHECK_MAX_TIME_TOPIC,
+  offsetMessageId,
+  PropertyName,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+  TRANS_HALF_TOPIC,
+  type MessageExt,
+  type Span,
+} from '../../protocol/index.js';
 import type { OwedMessage, OwedMessages } from '../../store/index.js';
 import type { QueueRead, QueueReader, QueueReadRequest } from './queue-reader.js';
 
@@ -53,6 +63,16 @@ export class OwedScan {
     return this.reader.read(request);
   }
 
+  /** The messages at these offsets of a queue, wherever they lie in the log. @throws OperationFailed */
+  async *messagesIn({ topic, queueId }: Pick<QueueReadRequest, 'topic' | 'queueId'>, { from, to }: Span): AsyncGenerator<MessageExt> {
+    for (let queueOffset = from; queueOffset < to;) {
+      const { messages, nextOffset } = await this.read({ topic, queueId, queueOffset, maxMessages: Math.min(READ_MAX, to - queueOffset) });
+      if (nextOffset <= queueOffset) throw new OperationFailed('unavailable', `offset ${queueOffset} of ${topic} cannot be read`);
+      yield* messages.filter((message) => message.queueOffset < to);
+      queueOffset = nextOffset;
+    }
+  }
+
   /** The messages of a queue from an offset on, as far as they concern this search. @throws OperationFailed */
   async *messagesFrom(start: Pick<QueueReadRequest, 'topic' | 'queueId' | 'queueOffset'>): AsyncGenerator<MessageExt> {
     // The first message usually ends the search.
@@ -71,6 +91,8 @@ export class OwedScan {
 function kindOf({ topic, properties }: MessageExt): OwedMessage['kind'] {
   if (topic === TRANS_HALF_TOPIC) return 'open transaction';
   if (topic === SCHEDULE_TOPIC) return 'message with a delay level';
+  if (topic === TRANS_CHECK_MAX_TIME_TOPIC) return 'abandoned transaction';
+  if (isDlqTopic(topic)) return 'dead letter';
   if (topic !== TIMER_TOPIC) return 'message in flight';
   return properties.has(PropertyName.TIMER_DEL_UNIQKEY) ? 'recall' : 'timer message';
 }
@@ -83,7 +105,7 @@ export async function* owedMessages(holders: readonly MessageHolder[], scan: Owe
       const kind = kindOf(message);
       yield {
         kind,
-        topic: kind === 'message in flight' ? message.topic : (properties.get(PropertyName.REAL_TOPIC) ?? ''),
+        topic: kind === 'message in flight' || kind === 'dead letter' ? message.topic : (properties.get(PropertyName.REAL_TOPIC) ?? ''),
         messageId: properties.get(PropertyName.UNIQ_KEY) ?? offsetMessageId(storeHost, physicalOffset),
       };
     }

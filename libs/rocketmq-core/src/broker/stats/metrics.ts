@@ -4,6 +4,7 @@ import { mapInSlices, type Clock } from '../../runtime/index.js';
 import type { StoreFigures } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { Member, ProducerTable } from '../clients/producer-table.js';
+import type { Backlog } from '../retention/backlog-scan.js';
 import type { TopicCountTable } from '../tables/topic-count-table.js';
 import type { UndecidedTransactions } from '../transactions/undecided-tally.js';
 import type { GroupLag } from './group-lags.js';
@@ -62,6 +63,8 @@ export interface MetricsSource {
     /** Transactions that ended since the start, by topic. */
     readonly ends: Readonly<Record<'commit' | 'rollback' | 'abandoned', ReadonlyMap<string, number>>>;
   };
+  readonly keptBacklogs: readonly Backlog[];
+  readonly expiredBacklogs: readonly Backlog[];
   readonly undecidedTransactions: readonly UndecidedTransactions[];
   readonly clock: Pick<Clock, 'now' | 'nextTurn'>;
   /** Bytes in use on the file system of the store. */
@@ -133,7 +136,7 @@ function metricDrafts(source: MetricsSource, lags: LagDrafts) {
     ),
     metric('consumer_ready_messages', 'gauge', 'Messages that are waiting to be pulled by a group.', lags.ready),
     metric('consumer_queueing_latency_milliseconds', 'gauge', 'Age of the oldest message that a group has not pulled.', lags.queueing),
-    ...transactionMetrics(source).map((row) => metric(...row)),
+    ...[...backlogMetrics(source), ...transactionMetrics(source)].map((row) => metric(...row)),
     ...popMetrics(source).map(([name, type, help, value]) => metric(`pop_${name}`, type, help, [[{}, value]])),
     // Apache has no such metric and counts these messages as stored. It therefore appears only when it is not zero.
     ...(unknown.length === 0
@@ -279,6 +282,20 @@ function unknownDrafts({ stats, isSystem }: MetricsSource): Draft[] {
 
 const byTopic = (counts: Iterable<readonly [topic: string, count: number]>): Draft[] =>
   Array.from(counts, ([topic, count]): Draft => [{ topic }, count]);
+
+function backlogMetrics({ keptBacklogs, expiredBacklogs }: MetricsSource): [string, 'gauge', string, Draft[]][] {
+  const drafts = (backlogs: readonly Backlog[]) =>
+    backlogs.map(({ topic, group, count }): Draft => [{ topic, consumer_group: group }, count]);
+  return [
+    [
+      'kept_backlog_messages',
+      'gauge',
+      'Unconsumed messages for which the oldest file is kept although it has expired.',
+      drafts(keptBacklogs),
+    ],
+    ['expired_backlog_messages', 'gauge', 'Messages that were recently deleted before a group had consumed them.', drafts(expiredBacklogs)],
+  ];
+}
 
 function transactionMetrics({ transactions, undecidedTransactions }: MetricsSource): [string, 'gauge' | 'counter', string, Draft[]][] {
   const open = byTopic([...transactions.snapshot().counts].map(([topic, { count }]) => [topic, count] as const));

@@ -10,6 +10,7 @@ const VERSION_DESC = 'rocketmq-core-0.12.0';
 export interface RuntimeInfoSource {
   /** Delay levels and timer; clusterList requires the keys of the timer. */
   readonly delayRows: readonly (readonly [name: string, value: string])[];
+  readonly keptBacklogs: readonly object[];
   readonly expiredBacklogs: readonly object[];
   readonly undecidedTransactions: readonly object[];
   readonly figures: StoreFigures;
@@ -145,6 +146,7 @@ export function runtimeInfo(source: RuntimeInfoSource): Map<string, string> {
     ['machineTimestamp', String(source.nowMs + source.clockSkewMs)],
     ...(source.refusal === undefined ? [] : [['messageRefusal', source.refusal] as const]),
     ...(source.waitingForName === undefined ? [] : [['waitingForName', source.waitingForName] as const]),
+    ...listRow('keptBacklogs', source.keptBacklogs),
     ...listRow('expiredBacklogs', source.expiredBacklogs),
     ...listRow('undecidedTransactions', source.undecidedTransactions),
   ]);

@@ -1,5 +1,6 @@
 import {
   appendProperty,
+  COPIED_FORWARD,
   encodeRecord,
   PROPERTIES_SIZE_MAX,
   PropertyName,
@@ -66,6 +67,7 @@ export function committedOf(half: MessageExt, target: HalfTarget): MessageDraft 
   properties.delete(PropertyName.REAL_TOPIC);
   properties.delete(PropertyName.REAL_QID);
   properties.delete(FIRST_STORE_TIME);
+  properties.delete(COPIED_FORWARD);
   properties.delete(LAST_CHECK_TIME);
   return draftOf(half, {
     topic: target.topic,

@@ -1,5 +1,7 @@
 import { OperationFailed } from '../../base/index.js';
 import {
+  COPIED_FORWARD,
+  firstRecordOf,
   formatHost,
   opOffsets,
   parseOffsetMessageId,
@@ -59,8 +61,14 @@ export class TransactionAdmin {
    */
   givenUp(options: WaitingOptions & { readonly pendingOnly?: boolean } = {}): Promise<MessagePage<OpenTransaction>> {
     return scanWaiting(this.call, this.store, options, async ({ address }) => {
-      const select = async (message: ReceivedMessage) =>
-        options.pendingOnly === true && (await this.wasResumed(address, message, options)) ? undefined : transactionOf(message);
+      const select = async (message: ReceivedMessage) => {
+        const record = { address, messageId: message.messageId, physicalOffset: message.physicalOffset };
+        const isListed =
+          options.pendingOnly === true
+            ? await isPendingAbandoned(this.store, record, options)
+            : !(await wasCopied(this.store, record, options));
+        return isListed ? transactionOf({ ...message, storeTimestamp: firstRecordOf(message).storeTimestamp }) : undefined;
+      };
       return (await this.store.ranges(address, TRANS_CHECK_MAX_TIME_TOPIC, options)).map((range) => ({ ...range, select }));
     });
   }
@@ -82,11 +90,6 @@ export class TransactionAdmin {
     const id = parseOffsetMessageId(offsetMessageId);
     if (id === undefined) throw new InvalidInput('offsetMessageId', `${JSON.stringify(offsetMessageId)} is not the id of a stored message`);
     await this.call.broker(address ?? formatHost(id.host), ResumeCheckHalfMessage, { topic, msgId: offsetMessageId }, limits);
-  }
-
-  private wasResumed(address: string, { messageId, offsetMessageId }: ReceivedMessage, limits: AdminCallLimits): Promise<boolean> {
-    const physicalOffset = parseOffsetMessageId(offsetMessageId)?.physicalOffset ?? Infinity;
-    return hasLaterHalf(this.store, { address, messageId, physicalOffset }, limits);
   }
 
   /** A half message is open when the broker's check has not passed it and no op message names it. See docs/formats/transactions.md. */
@@ -132,14 +135,21 @@ export class TransactionAdmin {
   }
 }
 
-/** Whether an abandoned transaction was resumed, which appends another half message with its id. */
-export async function hasLaterHalf(
-  store: StoreReader,
-  givenUp: { readonly address: string; readonly messageId: string; readonly physicalOffset: number },
-  limits: AdminCallLimits,
-): Promise<boolean> {
-  const copies = await store.withId(givenUp.address, TRANS_HALF_TOPIC, givenUp.messageId, limits);
-  return copies.some(({ physicalOffset }) => physicalOffset > givenUp.physicalOffset);
+interface AbandonedRecord {
+  readonly address: string;
+  readonly messageId: string;
+  readonly physicalOffset: number;
+}
+
+async function wasCopied(store: StoreReader, record: AbandonedRecord, limits: AdminCallLimits): Promise<boolean> {
+  const records = await store.withId(record.address, TRANS_CHECK_MAX_TIME_TOPIC, record.messageId, limits);
+  return records.some(({ physicalOffset, properties }) => physicalOffset > record.physicalOffset && properties.has(COPIED_FORWARD));
+}
+
+/** False if a copy has replaced the record, or if the transaction was resumed, which appends another half message with its id. */
+export async function isPendingAbandoned(store: StoreReader, record: AbandonedRecord, limits: AdminCallLimits): Promise<boolean> {
+  const halves = await store.withId(record.address, TRANS_HALF_TOPIC, record.messageId, limits);
+  return !halves.some(({ physicalOffset }) => physicalOffset > record.physicalOffset) && !(await wasCopied(store, record, limits));
 }
 
 const transactionOf = (message: ReceivedMessage): OpenTransaction => ({

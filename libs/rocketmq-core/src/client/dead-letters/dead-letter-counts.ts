@@ -1,4 +1,4 @@
-import { dlqTopic } from '../../protocol/index.js';
+import { dlqTopic, lengthOf, LetterStates } from '../../protocol/index.js';
 import type { AdminCallLimits } from '../admin/admin-call.js';
 import { type BrokerFailure, type ClusterResult, mapConcurrently } from '../admin/cluster-result.js';
 import { noticesOf, type ResultNotice } from '../admin/notices.js';
@@ -6,7 +6,6 @@ import { sumOf } from '../admin/rows.js';
 import type { QueueRange } from '../admin/store-reader.js';
 import { isCallRefused } from '../errors.js';
 import { readStates, statesUnread } from './letter-reading.js';
-import { lengthOf, LetterStates } from './letter-states.js';
 import { progressGroupOf } from '../reserved-names.js';
 import type { StateLogParts } from './state-log.js';
 
@@ -32,11 +31,11 @@ export async function countDeadLetters(
   // A refusal may concern one group. A silent broker would cost a timeout for each group.
   const isSilent = (address: string) => failed.has(address) && !isCallRefused(failed.get(address)?.error);
   const notices: ResultNotice[] = [];
-  const countPending = async (group: string, letters: QueueRange) => {
+  const countIn = async (group: string, letters: QueueRange) => {
     const states = await readStates(parts, group, letters, limits);
     if (states === undefined) notices.push(statesUnread);
     const known = states ?? new LetterStates(await store.committed(letters.address, letters.queue, progressGroupOf(group), limits));
-    return lengthOf(known.spansIn(letters, 'pending'));
+    return { pending: lengthOf(known.spansIn(letters, 'pending')), superseded: lengthOf(known.spansIn(letters, 'superseded')) };
   };
   const items = await mapConcurrently(groups, async (group) => {
     const topic = dlqTopic(group);
@@ -49,7 +48,7 @@ export async function countDeadLetters(
       const filled = (await store.queues(address, topic, limits)).filter(({ minOffset, maxOffset }) => maxOffset > minOffset);
       return mapConcurrently(filled, async (row) => ({
         ...row,
-        pending: await countPending(group, { address, queue: row.queue, from: row.minOffset, to: row.maxOffset }),
+        ...(await countIn(group, { address, queue: row.queue, from: row.minOffset, to: row.maxOffset })),
       }));
     });
     notices.push(...stopped);
@@ -57,7 +56,7 @@ export async function countDeadLetters(
     return {
       group,
       topic,
-      messages: sumOf(queues, ({ minOffset, maxOffset }) => maxOffset - minOffset),
+      messages: sumOf(queues, ({ minOffset, maxOffset, superseded }) => maxOffset - minOffset - superseded),
       pending: sumOf(queues, ({ pending }) => pending),
       lastAt: queues.length === 0 ? undefined : Math.max(...queues.map(({ lastUpdateTimestamp }) => lastUpdateTimestamp)),
     };

@@ -1,5 +1,4 @@
-import type { MessageExt } from '../../protocol/index.js';
-import type { Span } from '../letter-state-record.js';
+import type { MessageExt, Span } from '../../protocol/index.js';
 import type { QueuePage } from '../reading/queue-reader.js';
 import type { RedriveProgress } from './redrive-progress.js';
 

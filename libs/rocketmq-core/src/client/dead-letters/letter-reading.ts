@@ -1,4 +1,4 @@
-import { dlqTopic } from '../../protocol/index.js';
+import { dlqTopic, type LetterStates } from '../../protocol/index.js';
 import type { AdminCallLimits } from '../admin/admin-call.js';
 import { mapConcurrently } from '../admin/cluster-result.js';
 import { type MessagePage, MessageScan, type ScanRange } from '../admin/message-scan.js';
@@ -7,8 +7,7 @@ import { noticesOf, type ResultNotice } from '../admin/notices.js';
 import type { QueueRange, TopicQueue } from '../admin/store-reader.js';
 import { isNoPermission } from '../errors.js';
 import type { ReceivedMessage } from '../message-types.js';
-import { type DeadLetter, deadLetterOf, type DeadLetterState } from './dead-letter.js';
-import type { LetterStates } from './letter-states.js';
+import { type DeadLetter, type DeadLetterState, letterWithState } from './dead-letter.js';
 import { type DeadLetterSelection, letterTest } from './redrive-options.js';
 import { StateLog, type StateLogParts } from './state-log.js';
 
@@ -38,11 +37,6 @@ export async function readStates(
   }
 }
 
-export const letterWithState = (group: string, message: ReceivedMessage, states: LetterStates | undefined): DeadLetter => ({
-  ...deadLetterOf(group, message),
-  ...states?.statusAt(message.queueOffset),
-});
-
 export async function browseLetters(
   parts: StateLogParts,
   group: string,
@@ -55,14 +49,17 @@ export async function browseLetters(
   const isChosen = letterTest(options);
   const notices: ResultNotice[] = [];
   const rangeOf = async (address: string, stored: TopicQueue): Promise<ScanRange<DeadLetter>> => {
-    const range = await store.rangeInPeriod(address, stored, options);
-    const states = await readStates(parts, group, { ...range, from: stored.minOffset, to: stored.maxOffset }, options);
+    const inPeriod = await store.rangeInPeriod(address, stored, options);
+    const states = await readStates(parts, group, { ...inPeriod, from: stored.minOffset, to: stored.maxOffset }, options);
+    // The copy of an old letter may lie after the end of the period. Every copy has a mark.
+    const range = { ...inPeriod, to: Math.max(inPeriod.to, Math.min(states?.marks.at(-1)?.to ?? 0, stored.maxOffset)) };
     if (states === undefined && range.to > range.from) notices.push(statesUnread);
     const select = async (message: ReceivedMessage) => {
       const letter = letterWithState(group, message, states);
-      return (await isChosen(letter)) ? letter : undefined;
+      return letter !== undefined && (await isChosen(letter)) ? letter : undefined;
     };
-    if (state === undefined) return { ...range, select };
+    if (state === undefined)
+      return { ...range, select, skipped: { has: (queueOffset) => states?.statusAt(queueOffset).state === 'superseded' } };
     const spans = states?.spansIn(range, state) ?? (state === 'pending' ? [range] : []);
     const skipped = { has: (queueOffset: number) => (states?.statusAt(queueOffset).state ?? 'pending') !== state };
     return { ...range, from: spans[0]?.from ?? range.to, to: spans.at(-1)?.to ?? range.to, skipped, select };

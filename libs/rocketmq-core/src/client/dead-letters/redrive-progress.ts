@@ -1,9 +1,7 @@
-import type { MessageQueue } from '../../protocol/index.js';
+import { lengthOf, type LetterStates, type MessageQueue, type Span } from '../../protocol/index.js';
 import type { OffsetAdmin } from '../admin/offsets.js';
 import type { QueueRange } from '../admin/store-reader.js';
-import type { Span } from '../letter-state-record.js';
-import type { DeadLetterPlace, DeadLetterStatus } from './dead-letter.js';
-import { lengthOf } from './letter-states.js';
+import type { DeadLetterPlace } from './dead-letter.js';
 import type { RedriveSettings } from './redrive-options.js';
 import type { StateLog } from './state-log.js';
 
@@ -14,7 +12,7 @@ export interface RedriveProgress {
   readonly spans: readonly Span[];
   /** Pending letters that the run does not read, because an earlier one has passed them. */
   readonly passedOverCount?: number;
-  statusAt?(queueOffset: number): DeadLetterStatus;
+  readonly states?: LetterStates;
   beforeSend?(): Promise<void>;
   resent(queueOffset: number): Promise<void>;
   /** The run has dealt with all letters below the offset. */
@@ -39,7 +37,7 @@ export function progressByStates(log: StateLog, { from, places }: RedriveSetting
     queue: letters.queue,
     spans: spansAt(letters, places).flatMap((span) => (from === 'progress' ? states.unreadIn(span) : states.spansIn(span, ...taken))),
     passedOverCount: from === 'progress' ? lengthOf(states.spansIn(letters, 'pending')) - lengthOf(states.unreadIn(letters)) : 0,
-    statusAt: (queueOffset) => states.statusAt(queueOffset),
+    states,
     beforeSend: () => log.assertWritable(),
     resent: (queueOffset) => log.mark([{ from: queueOffset, to: queueOffset + 1, state: 'resent', stateAt }]),
     passed: (queueOffset) => (movesOffset ? log.pass(queueOffset) : Promise.resolve()),

@@ -1,11 +1,11 @@
 import { messageOf } from '../../base/index.js';
-import type { MessageExt } from '../../protocol/index.js';
+import { firstRecordOf, type MessageExt } from '../../protocol/index.js';
 import { type Clock, sleep } from '../../runtime/index.js';
 import { InvalidInput } from '../errors.js';
 import type { Sender } from '../producer/sender.js';
 import type { QueueReader } from '../reading/queue-reader.js';
 import { storedMessage } from '../received-message.js';
-import { deadLetterOf } from './dead-letter.js';
+import { letterWithState } from './dead-letter.js';
 import { LetterCursor } from './letter-cursor.js';
 import { type RedriveLock, RENEW_MS } from './redrive-lock.js';
 import type { RedriveFate, RedriveResult, RedriveSettings } from './redrive-options.js';
@@ -102,20 +102,20 @@ export class RedriveRun {
   /** @returns undefined when the run is over */
   private async oldestOf(cursors: readonly LetterCursor[]): Promise<{ cursor: LetterCursor; message: MessageExt } | undefined> {
     const isOver = () => this.aborted || this.isLimitReached;
-    let oldest;
+    let oldest: { cursor: LetterCursor; message: MessageExt; storeTimestamp: number } | undefined;
     for (const cursor of cursors) {
       const message = await cursor.peek(isOver);
-      if (message !== undefined && message.storeTimestamp < (oldest?.message.storeTimestamp ?? Infinity)) oldest = { cursor, message };
+      if (message === undefined) continue;
+      const { storeTimestamp } = firstRecordOf(message);
+      if (storeTimestamp < (oldest?.storeTimestamp ?? Infinity)) oldest = { cursor, message, storeTimestamp };
     }
     return isOver() ? undefined : oldest;
   }
 
   private async handle(message: MessageExt, progress: RedriveProgress): Promise<void> {
     const { settings } = this.parts;
-    const letter = {
-      ...deadLetterOf(settings.group, storedMessage(message, progress.queue)),
-      ...progress.statusAt?.(message.queueOffset),
-    };
+    const letter = letterWithState(settings.group, storedMessage(message, progress.queue), progress.states);
+    if (letter === undefined) return;
     const fate = (await settings.isChosen(letter)) ? await this.redrive(message, progress) : 'left';
     this.counts[fate] += 1;
     if (fate === 'redriven' && !settings.dryRun) await progress.resent(message.queueOffset);

@@ -1,13 +1,21 @@
 // The format and its reasons: docs/formats/dead-letter-states.md.
 import { OperationFailed } from '../../base/index.js';
-import { type MessageExt, type MessageQueue, UpdateConsumerOffset } from '../../protocol/index.js';
+import {
+  LetterStates,
+  type Mark,
+  MARKS_MAX,
+  type MessageExt,
+  type MessageQueue,
+  StateHistory,
+  stateMessage,
+  stateTopicOf,
+  UpdateConsumerOffset,
+} from '../../protocol/index.js';
 import { sleep } from '../../runtime/index.js';
 import type { AdminCall, AdminCallLimits } from '../admin/admin-call.js';
 import { type QueueRange, READ_MAX, type StoreReader } from '../admin/store-reader.js';
 import { queueHeader } from '../instance/calls.js';
-import { type Mark, parseStateRecord, stateMessage, type StateRecord, stateTopicOf } from '../letter-state-record.js';
 import type { Sender } from '../producer/sender.js';
-import { LetterStates } from './letter-states.js';
 import { progressGroupOf } from '../reserved-names.js';
 
 export interface StateLogParts {
@@ -17,15 +25,13 @@ export interface StateLogParts {
   readonly sendTimeoutMs: number;
 }
 
-/** Keeps a record below 1 MiB. */
-const MARKS_MAX = 10_000;
 /** Snapshots get rarer as they grow, so that they add a constant share to what is written. */
 const SNAPSHOT_MARKS_PER_RECORD = 8;
 const POLL_MS = 10;
 
 /** The states of one queue of dead letters, stored as messages at the same broker. A writer must hold the `RedriveLock`. */
 export class StateLog {
-  readonly states = new LetterStates(0);
+  states = new LetterStates(0);
   private readonly progressGroup: string;
   private readonly queue: MessageQueue;
   private recordsSinceSnapshot = 0;
@@ -47,11 +53,10 @@ export class StateLog {
     // The offset is read first, because a writer moves it only after it has marked the letters that stay pending.
     const committed = await parts.store.committed(letters.address, letters.queue, log.progressGroup, limits);
     const range = await log.storedRange(limits);
-    const records = await log.newestRecords(range, limits);
-    log.isOffsetStale = records.length === 0 && stemsFromDeletedTopic(committed, letters, range);
-    log.states.redriveOffset = log.isOffsetStale ? 0 : committed;
-    for (const { marks } of records.reverse()) for (const mark of marks) if (mark.to > letters.from) log.states.add(mark);
-    log.recordsSinceSnapshot = records.length;
+    const history = await log.historyIn(range, limits);
+    log.isOffsetStale = history.isStale(committed, range?.to ?? 0);
+    log.states = history.statesWith(log.isOffsetStale ? 0 : committed);
+    log.recordsSinceSnapshot = history.length;
     return log;
   }
 
@@ -109,7 +114,12 @@ export class StateLog {
     // Readers trust the offset as soon as there is a record.
     if (this.isOffsetStale) await this.commit(0);
     const { sender, sendTimeoutMs: timeoutMs } = this.parts;
-    const payload = stateMessage(this.group, { queueId: this.letters.queue.queueId, isSnapshot, marks });
+    const payload = stateMessage(this.group, {
+      queueId: this.letters.queue.queueId,
+      isSnapshot,
+      from: isSnapshot ? this.letters.from : undefined,
+      marks,
+    });
     const { queueOffset } = await sender.send(payload, () => this.queue, { timeoutMs, needsConfirmation: true });
     this.writtenEnd = queueOffset + 1;
     this.recordsSinceSnapshot = isSnapshot ? 1 : this.recordsSinceSnapshot + 1;
@@ -119,23 +129,15 @@ export class StateLog {
     return (await this.parts.store.ranges(this.letters.address, this.queue.topic, limits))[0];
   }
 
-  /** Newest first, back to a snapshot. */
-  private async newestRecords(range: QueueRange | undefined, limits: AdminCallLimits): Promise<StateRecord[]> {
+  private async historyIn(range: QueueRange | undefined, limits: AdminCallLimits): Promise<StateHistory> {
     const { letters } = this;
-    if (range === undefined || range.to <= range.from) return [];
+    const stored = { ...letters, queueId: letters.queue.queueId, physicalStart: 0 };
+    if (range === undefined || range.to <= range.from) return new StateHistory(stored);
     const [oldestLetter] = await this.messagesIn({ ...letters, to: letters.from + 1 }, limits);
-    const records: StateRecord[] = [];
-    for (let { to } = range; to > range.from; to -= READ_MAX) {
-      for (const message of (await this.messagesIn({ ...range, from: Math.max(range.from, to - READ_MAX), to }, limits)).reverse()) {
-        // Such a record is about letters that are gone. After a deletion of their topic, new letters have the same offsets.
-        if (message.physicalOffset < (oldestLetter?.physicalOffset ?? 0)) return records;
-        const record = parseStateRecord(message.body);
-        if (record?.queueId !== letters.queue.queueId) continue;
-        records.push(record);
-        if (record.isSnapshot) return records;
-      }
-    }
-    return records;
+    const history = new StateHistory({ ...stored, physicalStart: oldestLetter?.physicalOffset ?? 0 });
+    for (let { to } = range; to > range.from; to -= READ_MAX)
+      if (!history.addPage(await this.messagesIn({ ...range, from: Math.max(range.from, to - READ_MAX), to }, limits))) break;
+    return history;
   }
 
   private async messagesIn(range: QueueRange, limits: AdminCallLimits): Promise<MessageExt[]> {
@@ -144,10 +146,3 @@ export class StateLog {
     return messages;
   }
 }
-
-/**
- * Apache 4.9 keeps the offsets of a deleted topic, which would make new letters look resent. Only for a queue without a record about its letters:
- * if it still has its first letter, all earlier records were about another topic of the same name.
- */
-const stemsFromDeletedTopic = (redriveOffset: number, letters: QueueRange, records: QueueRange | undefined): boolean =>
-  redriveOffset > letters.to || (redriveOffset > 0 && letters.from === 0 && (records?.to ?? 0) > 0);

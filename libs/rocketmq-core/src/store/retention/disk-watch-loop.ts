@@ -51,27 +51,34 @@ export class DiskWatchLoop {
     return { commitLog: this.usedShare(commitLog), consumeQueue: this.usedShare(consumeQueue) };
   }
 
-  get isFull(): boolean {
-    const { commitLog, consumeQueue } = this.options.folders;
+  /** Above `diskSpaceCleanForciblyRatio`, or so full that the next segment of the log would stop the appends. */
+  get isNearlyFull(): boolean {
+    const { folders, log } = this.options;
     try {
-      return [commitLog, consumeQueue].some((folder) => this.pressureOf(this.pressingShare(folder)) === 'full');
+      const isForced = (folder: string) => ['force', 'full'].includes(this.pressureOf(this.pressingShare(folder)));
+      return isForced(folders.commitLog) || isForced(folders.consumeQueue) || !this.hasRoomFor(log.segments.segmentSize);
     } catch {
       // The periodic check logs that the space cannot be read.
       return false;
     }
   }
 
+  /** Whether appends would go on after the log has grown by this many bytes. */
+  hasRoomFor(size: number): boolean {
+    return this.pressureOf(this.pressingShare(this.options.folders.commitLog, size)) !== 'full';
+  }
+
   // As Java: UtilAll.getDiskPartitionSpaceUsedPercent.
-  private usedShare(folder: string): number {
+  private usedShare(folder: string, addedSize = 0): number {
     const { total, free } = this.options.files.spaceSync(folder);
-    return total === 0 ? 0 : (total - free) / total;
+    return total === 0 ? 0 : (total - free + addedSize) / total;
   }
 
   /** The used share as far as it calls for action: 0 while the disk has ample space. */
-  private pressingShare(folder: string): number {
+  private pressingShare(folder: string, addedSize = 0): number {
     const { config, files } = this.options;
-    const isAmple = config.diskSpaceAmpleSize > 0 && files.spaceSync(folder).free >= config.diskSpaceAmpleSize;
-    return isAmple ? 0 : this.usedShare(folder);
+    const isAmple = config.diskSpaceAmpleSize > 0 && files.spaceSync(folder).free - addedSize >= config.diskSpaceAmpleSize;
+    return isAmple ? 0 : this.usedShare(folder, addedSize);
   }
 
   check(): DiskPressure {

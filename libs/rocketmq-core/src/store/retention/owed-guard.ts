@@ -22,6 +22,8 @@ const heldUntil: Record<OwedMessage['kind'], string> = {
   'message with a delay level': "the message's delay in messageDelayLevel has passed",
   'open transaction': 'the transaction is committed or rolled back, or a transaction check rewrites its half message',
   'message in flight': 'the message is acknowledged, or its invisible time expires',
+  'dead letter': 'the dead letter is resent or dismissed, or the master has copied all pending ones of its group, which needs free space',
+  'abandoned transaction': 'the checks of the transaction are resumed, or the master has copied it, which needs free space',
 };
 
 /** Decides whether a file of the commit log has to stay for a message that the broker owes, and logs what stays and what is lost. */

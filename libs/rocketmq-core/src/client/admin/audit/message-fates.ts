@@ -4,6 +4,7 @@
 import {
   decodeReviveRecord,
   dlqTopic,
+  firstRecordOf,
   type MessageExt,
   type MessageQueue,
   PropertyName,
@@ -100,10 +101,17 @@ class FateSearch {
     }
   }
 
-  readDeadLetters(site: Site): Promise<void> {
-    return this.scan(site, dlqTopic(this.source.group), (letter, { brokerName, queueId }) => {
-      if (!this.resent.has(`${brokerName}:${queueId}:${letter.queueOffset}`)) this.settle(this.idOf(letter), 'dead');
+  async readDeadLetters(site: Site): Promise<void> {
+    // By the first record of each letter. The broker may have copied it forward, and only its last copy can have been resent.
+    const unresent = new Map<number, string>();
+    await this.scan(site, dlqTopic(this.source.group), (letter, { brokerName, queueId }) => {
+      const id = this.idOf(letter);
+      if (id === undefined) return;
+      const first = firstRecordOf(letter).physicalOffset;
+      if (this.resent.has(`${brokerName}:${queueId}:${letter.queueOffset}`)) unresent.delete(first);
+      else unresent.set(first, id);
     });
+    for (const id of unresent.values()) this.settle(id, 'dead');
   }
 
   async readDelayed(site: Site): Promise<void> {

@@ -2,21 +2,22 @@ import {
   AUTO_CREATE_TOPIC,
   DLQ_PREFIX,
   isDlqTopic,
+  lengthOf,
   type MessageExt,
   printProperties,
   PropertyName,
   RETRY_REASON,
   SendMessage,
+  stateMessage,
 } from '../../../../protocol/index.js';
 import { COMPRESSION_FLAGS, deliveryProperties } from '../../../consumer/push/delivery/redelivery.js';
-import { stateMessage } from '../../../letter-state-record.js';
 import { INNER_PRODUCER_GROUP } from '../../../reserved-names.js';
 import type { AdminCallLimits } from '../../admin-call.js';
 import type { BrokerAddress } from '../../cluster-result.js';
 import type { QueueRange } from '../../store-reader.js';
 import type { BrokerTools } from './broker-tools.js';
 import type { BrokerChangeOptions } from './carry-over.js';
-import { lengthOf, pendingLetters } from './remaining-messages.js';
+import { pendingLetters } from './remaining-messages.js';
 
 /** Property of a copy: the place and the store time of the original. */
 const MOVED_LETTER = 'movedLetter';

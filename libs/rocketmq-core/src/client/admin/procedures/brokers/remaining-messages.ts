@@ -1,6 +1,7 @@
 import {
   isDlqTopic,
   DLQ_PREFIX,
+  lengthOf,
   TIMER_TOPIC,
   TRANS_CHECK_MAX_TIME_TOPIC,
   TRANS_HALF_TOPIC,
@@ -16,7 +17,7 @@ import { backlogOf } from '../../queue-lags.js';
 import { committedProgress } from '../../queue-progress.js';
 import { groupedBy, sumOf } from '../../rows.js';
 import type { QueueRange } from '../../store-reader.js';
-import { hasLaterHalf } from '../../transactions.js';
+import { isPendingAbandoned } from '../../transactions.js';
 import { unsubscribedAdvice } from '../lagging-groups.js';
 import type { ProcedureOptions } from '../waiting.js';
 import type { BrokerTools } from './broker-tools.js';
@@ -45,7 +46,6 @@ interface Count {
 const LEVEL_PREFIX = 'scheduleMessageOffset_';
 const PENDING_QUERIES_MAX = 100;
 
-export const lengthOf = (ranges: readonly Pick<QueueRange, 'from' | 'to'>[]): number => sumOf(ranges, ({ from, to }) => to - from);
 const quantity = (count: number, noun: string) => `${count} ${noun}${count === 1 ? '' : 's'}`;
 const counted = (count: number, noun: string, detail = '') => (count > 0 ? [quantity(count, noun) + detail] : []);
 
@@ -81,18 +81,18 @@ async function transactions(
   return { remaining: [...counted(end - passed, 'open transaction'), ...counted(givenUp, 'abandoned transaction')], ends: String(end) };
 }
 
-/** A resumed transaction keeps its record. Each record costs a query, so after many pending ones the rest count as pending too. */
+/** A transaction that was resumed or copied forward keeps its record. Each record costs a query, so after many pending ones the rest count as pending too. */
 async function abandonedCount(store: BrokerTools['store'], address: string, limits: AdminCallLimits): Promise<number> {
   const ranges = await store.ranges(address, TRANS_CHECK_MAX_TIME_TOPIC, limits);
-  let [resumed, pending] = [0, 0];
+  let [replaced, pending] = [0, 0];
   for (const range of ranges)
     for await (const record of store.read(range, limits)) {
-      if (await hasLaterHalf(store, { address, messageId: messageIdOf(record), physicalOffset: record.physicalOffset }, limits))
-        resumed += 1;
-      else pending += 1;
+      if (await isPendingAbandoned(store, { address, messageId: messageIdOf(record), physicalOffset: record.physicalOffset }, limits))
+        pending += 1;
+      else replaced += 1;
       if (pending >= PENDING_QUERIES_MAX) break;
     }
-  return lengthOf(ranges) - resumed;
+  return lengthOf(ranges) - replaced;
 }
 
 /** Each level reports `delivered,end`. The timer reports the messages that it has not read yet, and those that it contains. */

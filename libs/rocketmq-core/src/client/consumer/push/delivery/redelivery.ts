@@ -1,5 +1,6 @@
 import { isOperationFailed, messageOf } from '../../../../base/index.js';
 import {
+  COPIED_FORWARD,
   DefaultReason,
   FIRST_RETRY_LEVEL,
   formatHost,
@@ -87,6 +88,7 @@ export const deliveryProperties: readonly string[] = [
   PropertyName.TIMER_ENQUEUE_MS,
   PropertyName.TIMER_DEQUEUE_MS,
   PropertyName.TIMER_ROLL_TIMES,
+  COPIED_FORWARD,
   // Brokers set it to false in messages that were handed back. The offset moves after the answer, so the answer has to wait for the disk.
   PropertyName.WAIT,
   // Brokers accept it only with a batch.

@@ -1,7 +1,4 @@
-import type { Mark, Span } from '../letter-state-record.js';
-import type { DeadLetterState, DeadLetterStatus } from './dead-letter.js';
-
-export const lengthOf = (spans: readonly Span[]): number => spans.reduce((sum, { from, to }) => sum + to - from, 0);
+import type { Mark, RecordState, Span } from './state-record.js';
 
 /** The states of the dead letters in one queue. A letter without a mark is resent if it is below the redrive offset, and pending otherwise. */
 export class LetterStates {
@@ -30,7 +27,7 @@ export class LetterStates {
     sorted.splice(start, end - start, ...joined(pieces));
   }
 
-  statusAt(queueOffset: number): DeadLetterStatus {
+  statusAt(queueOffset: number): { readonly state: RecordState | undefined; readonly stateAt: number | undefined } {
     const [mark] = this.within({ from: queueOffset, to: queueOffset + 1 });
     return { state: mark?.state, stateAt: mark?.state === 'pending' ? undefined : mark?.stateAt };
   }
@@ -38,14 +35,28 @@ export class LetterStates {
   /** The pending letters that no redrive has passed. They include restored ones, because a dismissal moves the redrive offset too. */
   unreadIn(span: Span): Span[] {
     return [...this.within(span)]
-      .filter(({ state }) => state === 'pending')
+      .filter(({ state, isPassed }) => state === 'pending' && isPassed !== true)
       .map(({ from, to, stateAt }) => ({ from: stateAt === undefined ? Math.max(from, this.redriveOffset) : from, to }))
       .filter(({ from, to }) => from < to);
   }
 
   /** The parts of the span whose letters have one of the states, in order. */
-  spansIn(span: Span, ...states: readonly DeadLetterState[]): Span[] {
+  spansIn(span: Span, ...states: readonly RecordState[]): Span[] {
     return [...this.within(span)].filter(({ state }) => states.includes(state)).map(({ from, to }) => ({ from, to }));
+  }
+
+  /** The first offset from this one on that is not superseded. */
+  firstLetterFrom(queueOffset: number): number {
+    for (const { from, state } of this.within({ from: queueOffset, to: Infinity })) if (state !== 'superseded') return from;
+    return queueOffset;
+  }
+
+  /** The mark that gives a copy of a pending letter the same state. */
+  markOfCopy(originalOffset: number, copyOffset: number): Mark {
+    const original = { from: originalOffset, to: originalOffset + 1 };
+    const [mark] = this.within(original);
+    const isPassed = this.unreadIn(original).length === 0 || undefined;
+    return { from: copyOffset, to: copyOffset + 1, state: 'pending', stateAt: mark?.stateAt, isPassed };
   }
 
   private *within({ from, to }: Span): Iterable<Mark> {
@@ -77,7 +88,8 @@ function joined(neighbours: readonly Mark[]): Mark[] {
   const marks: Mark[] = [];
   for (const mark of neighbours) {
     const last = marks.at(-1);
-    if (last?.state === mark.state && last.stateAt === mark.stateAt) marks[marks.length - 1] = { ...last, to: mark.to };
+    if (last?.state === mark.state && last.stateAt === mark.stateAt && last.isPassed === mark.isPassed)
+      marks[marks.length - 1] = { ...last, to: mark.to };
     else marks.push(mark);
   }
   return marks;

@@ -1,6 +1,5 @@
 // The format and its reasons: docs/formats/dead-letter-states.md.
-import { retryTopic } from '../protocol/index.js';
-import { progressGroupOf } from './reserved-names.js';
+import { progressGroupOf, retryTopic } from '../names.js';
 
 /** `pending`: waits for a decision. `resent`: a redrive has sent a copy. `dismissed`: is not to be resent. */
 export type DeadLetterState = 'pending' | 'resent' | 'dismissed';
@@ -11,18 +10,36 @@ export interface Span {
   readonly to: number;
 }
 
+export const lengthOf = (spans: readonly Span[]): number => spans.reduce((sum, { from, to }) => sum + to - from, 0);
+
+/** A `superseded` record does not count as a dead letter, because another record of its queue stands for the same one. */
+export type RecordState = DeadLetterState | 'superseded';
+
 /** The state of neighbouring dead letters. */
 export interface Mark extends Span {
-  readonly state: DeadLetterState;
+  readonly state: RecordState;
   /** A pending letter has a time only if it was restored. */
   readonly stateAt?: number | undefined;
+  /** For copies of pending letters: a redrive has passed their originals. */
+  readonly isPassed?: true | undefined;
 }
+
+/** Readers that do not know the flag take such a record for a dismissed letter, and so do not resend it. */
+type StoredMark = Mark & { readonly isSuperseded?: true };
+
+const stored = (mark: Mark): StoredMark => (mark.state === 'superseded' ? { ...mark, state: 'dismissed', isSuperseded: true } : mark);
+const loaded = ({ isSuperseded, ...mark }: StoredMark): Mark => (isSuperseded === true ? { ...mark, state: 'superseded' } : mark);
+
+/** Keeps a record below 1 MiB. */
+export const MARKS_MAX = 10_000;
 
 export interface StateRecord {
   /** Of the dead-letter topic. */
   readonly queueId: number;
   /** The record has all marks of its queue, so that a reader needs no earlier one. */
   readonly isSnapshot: boolean;
+  /** For a snapshot: the first offset that its broker stored. Another replica may still have earlier letters. */
+  readonly from?: number | undefined;
   readonly marks: readonly Mark[];
 }
 
@@ -37,7 +54,7 @@ export const stateMessage = (group: string, record: StateRecord) => ({
   flag: 0,
   sysFlag: 0,
   properties: '',
-  body: Buffer.from(JSON.stringify(record)),
+  body: Buffer.from(JSON.stringify({ ...record, marks: record.marks.map(stored) })),
   batch: false,
   reconsumeTimes: 0,
   maxReconsumeTimes: RETRY_LIMIT,
@@ -50,7 +67,7 @@ const isMark = ({ from, to, state, stateAt = 0 }: Mark): boolean =>
 export function parseStateRecord(body: Buffer): StateRecord | undefined {
   try {
     const record = JSON.parse(body.toString()) as StateRecord;
-    return record.marks.every(isMark) ? record : undefined;
+    return record.marks.every(isMark) ? { ...record, marks: record.marks.map(loaded) } : undefined;
   } catch {
     return undefined;
   }

@@ -1,6 +1,6 @@
 import { fc, runs } from '../../../test/kit/fast-check.js';
-import type { DeadLetterStatus } from './dead-letter.js';
-import { lengthOf, LetterStates } from './letter-states.js';
+import { LetterStates } from './letter-states.js';
+import { lengthOf } from './state-record.js';
 
 const END = 24;
 const marks = fc
@@ -12,7 +12,9 @@ describe('the states of dead letters', () => {
     fc.assert(
       fc.property(fc.nat(END), fc.array(marks), (redriveOffset, added) => {
         const states = new LetterStates(redriveOffset);
-        const table = Array.from({ length: END }, (_, at): DeadLetterStatus => ({ state: at < redriveOffset ? 'resent' : 'pending' }));
+        const table = Array.from({ length: END }, (_, at): Partial<ReturnType<LetterStates['statusAt']>> => ({
+          state: at < redriveOffset ? 'resent' : 'pending',
+        }));
         for (const mark of added) {
           states.add(mark);
           table.fill({ state: mark.state, stateAt: mark.state === 'pending' ? undefined : mark.stateAt }, mark.from, mark.to);

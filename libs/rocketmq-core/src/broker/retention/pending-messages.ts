@@ -1,0 +1,145 @@
+import { messageOf } from '../../base/index.js';
+import { COPIED_FORWARD, isCopiedForwardTopic, isDlqTopic, type MessageExt, type Span } from '../../protocol/index.js';
+import { forEachInSlices, type Logger, mapInSlices, nextTurn } from '../../runtime/index.js';
+import type { ExpiringLog, MessageStore } from '../../store/index.js';
+import type { OffsetTable } from '../offsets/offset-table.js';
+import { type MessageHolder, OwedScan, stayMaxMs } from '../readers/owed-scan.js';
+import type { QueueReader } from '../readers/queue-reader.js';
+import { abandonedTransactions } from './abandoned-transactions.js';
+import { isConsumption } from './backlog-scan.js';
+import type { LetterGate } from './letter-gate.js';
+import { type LetterParts, PendingLetters } from './pending-letters.js';
+import type { PendingQueue } from './pending-queue.js';
+import { QueueCopy } from './queue-copy.js';
+
+export interface PendingMessagesOptions extends LetterParts {
+  readonly config: LetterParts['config'] & {
+    readonly keepUnconsumedMessages: boolean;
+    readonly fileReservedTime: number;
+    readonly messageIndexEnable: boolean;
+  };
+  readonly store: MessageStore;
+  readonly offsets: LetterParts['offsets'] & Pick<OffsetTable, 'groupsOf'>;
+  readonly reader: QueueReader;
+  readonly gate: LetterGate;
+  readonly logger: Logger;
+}
+
+/** A queue with stored messages in the part of the log that a scan covers. */
+interface Expiring {
+  readonly topic: string;
+  readonly queueId: number;
+  readonly offsets: Span;
+}
+
+const ENTRIES_MAX = 4096;
+
+/** Keeps the pending dead letters and the abandoned transactions. A master copies them forward, and every replica keeps them until it has the copies. */
+export class PendingMessages implements MessageHolder {
+  /** By queue: the size of its last copies. */
+  private readonly copiedSizes = new Map<string, number>();
+
+  constructor(private readonly options: PendingMessagesOptions) {}
+
+  async *owed(scan: OwedScan): AsyncGenerator<MessageExt> {
+    if (!this.options.config.keepUnconsumedMessages) return;
+    for (const expiring of await this.expiringQueues(scan)) yield* this.pendingIn(await this.read(expiring, scan), expiring.offsets, scan);
+  }
+
+  /** Only for a master. A failure concerns only its own queue. @returns false if a queue has to be tried again */
+  async copyForward({ physicalEnd, isUrgent, signal }: ExpiringLog): Promise<boolean> {
+    const { reader, logger } = this.options;
+    const scan = new OwedScan(reader, physicalEnd, signal);
+    let isDone = true;
+    for (const expiring of await this.expiringQueues(scan)) {
+      try {
+        isDone = (await this.copyQueue(expiring, scan, isUrgent)) && isDone;
+      } catch (error) {
+        scan.assertActive();
+        logger.log('warn', 'failed to copy pending messages to the end of the commit log, so their file is kept', {
+          topic: expiring.topic,
+          error: messageOf(error),
+        });
+        isDone = false;
+      }
+    }
+    return isDone;
+  }
+
+  private async expiringQueues({ physicalEnd }: OwedScan): Promise<Expiring[]> {
+    const { store, topics, config, clock } = this.options;
+    // Only the index tells whether a transaction has been resumed.
+    const isKept = (topic: string) => isCopiedForwardTopic(topic) && (isDlqTopic(topic) || config.messageIndexEnable);
+    const names = [...store.topics()].filter((topic) => isKept(topic) && topics.find(topic) !== undefined);
+    const queues = names.flatMap((topic) => store.queueIdsOf(topic).map((queueId) => ({ topic, queueId })));
+    const found = await mapInSlices(clock, queues, async (queue) => ({
+      ...queue,
+      offsets: await store.offsetsBefore(physicalEnd, { ...queue, queueOffset: 0 }),
+    }));
+    return found.filter(({ offsets }) => offsets.to > offsets.from);
+  }
+
+  private async read({ topic, queueId, offsets }: Expiring, scan: OwedScan): Promise<PendingQueue> {
+    const { store } = this.options;
+    const stored = { topic, queueId, from: offsets.from, to: store.maxQueueOffset(topic, queueId) };
+    return isDlqTopic(topic) ? PendingLetters.read(stored, scan, this.options) : abandonedTransactions(stored, store);
+  }
+
+  private async *pendingIn(queue: PendingQueue, offsets: Span, scan: OwedScan): AsyncGenerator<MessageExt, undefined> {
+    for (const span of queue.candidatesIn(offsets))
+      for await (const message of scan.messagesIn(queue.stored, span)) if (await queue.isPending(message)) yield message;
+  }
+
+  /** @returns whether the queue has no pending message in the expiring offsets any more */
+  private async copyQueue(expiring: Expiring, scan: OwedScan, isUrgent: boolean): Promise<boolean> {
+    const { store, offsets, logger } = this.options;
+    const { topic, queueId } = expiring;
+    const queue = await this.read(expiring, scan);
+    const { value: oldest } = await this.pendingIn(queue, expiring.offsets, scan).next();
+    if (oldest === undefined) return true;
+    const all = queue.candidatesIn({ from: oldest.queueOffset, to: queue.stored.to });
+    const size = await this.sizeOf(queue, all);
+    if (this.isFutile(oldest, size) || store.replicaProblem !== undefined) return false;
+    // Without room for all of them, copying one file's worth at a time costs their order, but neither a message nor a send.
+    const isWhole = store.hasRoomFor(size) || size <= store.segmentSize;
+    if (!isWhole && !isUrgent) return false;
+    if ((await queue.ledger?.begin()) === false) return false;
+    try {
+      const spans = isWhole ? all : queue.candidatesIn(expiring.offsets);
+      const readers = offsets.groupsOf(topic).filter((group) => isConsumption(group, topic));
+      const count = await new QueueCopy({ ...this.options, queue, spans, isWhole, readers, scan }).run();
+      this.copiedSizes.set(`${queueId} ${topic}`, size);
+      if (isWhole) logger.log('info', 'copied pending messages to the end of the commit log', { topic, count });
+      else
+        logger.log('warn', 'the disk has no room for a copy of all pending messages, so the oldest ones now follow the others', {
+          topic,
+          count,
+        });
+      return true;
+    } finally {
+      queue.ledger?.end();
+    }
+  }
+
+  /** With a short retention time, copies would expire at once and cause the next ones. So fresh copies wait until copying them frees as much as it writes. */
+  private isFutile({ properties, storeTimestamp, physicalOffset }: MessageExt, size: number): boolean {
+    const { config, store, clock } = this.options;
+    if (!properties.has(COPIED_FORWARD) || clock.now() - storeTimestamp > stayMaxMs(config) / 2) return false;
+    const allSizes = [...this.copiedSizes.values()].reduce((sum, one) => sum + one, 0);
+    return store.maxPhysicalOffset - physicalOffset < 2 * Math.max(size, allSizes);
+  }
+
+  private async sizeOf({ stored: { topic, queueId } }: PendingQueue, spans: readonly Span[]): Promise<number> {
+    const { store, clock } = this.options;
+    let size = 0;
+    await forEachInSlices(clock, spans, async ({ from, to }) => {
+      for (let at = from; at < to;) {
+        const entries = await store.entriesOf(topic, queueId, { from: at, countMax: Math.min(ENTRIES_MAX, to - at) });
+        for (const entry of entries) size += entry.size;
+        at += Math.max(1, entries.length);
+        if (at < to) await nextTurn(clock);
+      }
+    });
+    return size;
+  }
+}
