@@ -263,7 +263,7 @@ describe('rocketmq serve', () => {
     expect([await end, process.stderr, process.stdout.match(/(?<=nSyncReplicas=)\d+/g)]).toEqual([0, '', [`${copies}`, `${copies}`]]);
   });
 
-  const PORT_SETTINGS = ['consolePort', 'namesrvPort', 'haListenPort', 'grpcServerPort', 'managementPort'];
+  const PORT_SETTINGS = ['consolePort', 'namesrvPort', 'listenPort', 'haListenPort', 'grpcServerPort', 'managementPort'];
   it.each(PORT_SETTINGS)('names the setting when its %s is in use, and frees the store', async (key) => {
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');

@@ -30,6 +30,7 @@ import { idleLoop } from './clients/idle-loop.js';
 import { brokerConfigOf, isMaster, type BrokerConfig } from './config/broker-config.js';
 import { addressOf, advertisedIp, resolvedHost, vipPortOf, type AdvertisedHost } from './config/listen-address.js';
 import { settingsProblem } from './config/settings-problem.js';
+import { withStatedCopies } from './config/stated-copies.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
 import { type GatewayHost, gatewayHostOf } from './gateway-host.js';
 import { Parts, type Runtime } from './parts.js';
@@ -107,7 +108,7 @@ export class Broker {
   /** @throws OperationFailed `refused` for invalid settings */
   constructor(private readonly options: BrokerOptions = {}) {
     const { clock = new SystemClock(), files = new NodeFileSystem(), logger = silentLogger, random = new SystemRandom() } = options;
-    const config = brokerConfigOf({ ...(options.proxyPort !== undefined && NO_AUTO_CREATION), ...options.config });
+    const config = brokerConfigOf({ ...(options.proxyPort !== undefined && NO_AUTO_CREATION), ...withStatedCopies({ ...options.config }) });
     const problem = settingsProblem(config);
     if (problem !== undefined) throw new OperationFailed('refused', problem);
     const { network = createSystemNetwork(), assignment, timerWheelSlots } = options;
@@ -391,7 +392,7 @@ export class Broker {
     const { config } = this.parts;
     const requestParts = requestPartsOf(this.parts);
     const routes = brokerRoutes(requestParts);
-    const main = this.newServer(routes, this.boundPort ?? config.listenPort);
+    const main = this.newServer(routes, this.boundPort ?? config.listenPort, 'listenPort');
     const vipPort = vipPortOf(config.listenPort);
     const server: Stage = {
       name: 'server',
@@ -407,7 +408,7 @@ export class Broker {
     };
     const proxy = this.proxyStages(routes, requestParts);
     if (vipPort === undefined) return [server, ...proxy];
-    const vip = this.newServer(vipRoutes(routes), vipPort);
+    const vip = this.newServer(vipRoutes(routes), vipPort, 'listenPort (this port is listenPort minus 2)');
     const vipServer: Stage = {
       name: 'VIP server',
       start: async () => void (await vip.start()),
@@ -424,6 +425,7 @@ export class Broker {
     const proxy = this.newServer(
       proxyRoutes(routes, parts, () => this.boundProxyAddress ?? addressAt(proxyPort)),
       proxyPort,
+      'hosted',
     );
     const start = async () => {
       this.boundProxyAddress = addressAt((await proxy.start()).port);
@@ -431,7 +433,7 @@ export class Broker {
     return [{ name: 'proxy server', start, stop: (leftMs) => proxy.stop(leftMs) }];
   }
 
-  private newServer(routes: readonly BrokerRoute[], port: number): RemotingServer {
+  private newServer(routes: readonly BrokerRoute[], port: number, portSetting: string): RemotingServer {
     const { config, lanes, runtime, refusals, access, tls } = this.parts;
     const limits = connectionLimits(config);
     const { intercept = (route) => route, requestHook } = this.options;
@@ -439,6 +441,7 @@ export class Broker {
     return new RemotingServer({
       host: config.bindAddress,
       port,
+      portSetting,
       routes: routes.map(intercept),
       lanes,
       limits,

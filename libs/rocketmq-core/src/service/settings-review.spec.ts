@@ -27,7 +27,7 @@ describe('reviewSettings', () => {
 
   it('warns of misspelled and quoted variables, and not of those of other programs', () => {
     const others = { ROCKETMQ_HOME: '/opt', ROCKETMQ_SERVICE_HOST: 'mq', ROCKETMQ_PORT: '1', ROCKETMQ_ACCESS_KEY: 'shop' };
-    const { warnings } = reviewOf('', { ...others, ROCKETMQ_BROKER_NAME: '"b"', ROCKETMQ_LISTENPORT: '1', ROCKETMQ_ACL_ENABLED: 'true' });
+    const { warnings } = reviewOf('', { ...others, ROCKETMQ_BROKER_NAME: '"b"', ROCKETMQ_LISTENPORT: '1', ROCKETMQ_ACL_ENABLED: 'false' });
     expect(warnings.map(({ message }) => message)).toEqual([
       'brokerName="b" (ROCKETMQ_BROKER_NAME): the quotes are treated as part of the value. Remove them',
       'the unknown variable ROCKETMQ_LISTENPORT is ignored (did you mean ROCKETMQ_LISTEN_PORT? listenPort=10911 is in effect)',
