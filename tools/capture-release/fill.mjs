@@ -99,7 +99,7 @@ export async function fillRecreatedTopic(instance) {
   const create = () => topics.createOrUpdate({ topic: 'recreated', readQueueNums: 1, writeQueueNums: 1 });
   await create();
   for (const body of ['deleted-0', 'deleted-1']) await producer.send({ topic: 'recreated', body });
-  await topics.delete('recreated');
+  await topics.delete('recreated', 'all', { force: true });
   await create();
   await producer.send({ topic: 'recreated', body: 'kept' });
   await producer.shutdown(1000);

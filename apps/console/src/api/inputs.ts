@@ -22,7 +22,8 @@ const topicSettings = topic.extend({
   /** Default: every queue that is or was writable. */
   readQueueNums: integer(1, 1024).optional(),
   writeQueueNums: integer(1, 1024),
-  perm: z.literal([0, 2, 4, 6]).default(6),
+  /** Default: 6 for a new topic, and no change for an existing one. */
+  perm: z.literal([0, 2, 4, 6]).optional(),
   /** Default: all brokers for a new topic, its brokers for an existing one. */
   brokerNames: z.array(text).min(1).max(256).optional(),
 });
@@ -44,6 +45,8 @@ const letterSelection = letterFilter.extend({
 });
 const paging = { limit: integer(1, 500).default(50), cursor: z.string().max(12_000).optional() };
 /** Marks as text the numbers that a spreadsheet would round or shorten. */
+/** Also deletes messages that somebody still waits for. */
+const forced = { force: filter.shape.ignoreCase };
 const csvFormat = { spreadsheet: filter.shape.ignoreCase };
 const outboxSelection = topic.extend({ ids: z.array(z.guid()).min(1).max(100) });
 
@@ -73,14 +76,14 @@ export const inputs = {
   'GET topic/producers': topic,
   'POST topic': topicSettings.extend({ messageType: z.enum(['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION']).optional() }),
   'PUT topic': topicSettings.extend({ moveKeys: z.boolean().optional() }),
-  'DELETE topic': topic,
+  'DELETE topic': topic.extend(forced),
 
   'GET groups': none,
   'GET group': group,
   'GET group/lag': group,
   'PUT group': group.extend({ consumeEnable: z.boolean().optional(), retryMaxTimes: integer(0, 1000).optional() }),
   /** Also deletes the offsets. */
-  'DELETE group': group,
+  'DELETE group': group.extend(forced),
   'GET group/reset': reset,
   'POST group/reset': reset,
   /** Moves a message that blocks an ordered key to the dead letters. */

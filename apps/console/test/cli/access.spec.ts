@@ -74,6 +74,29 @@ describe('a revocation', () => {
     expect(await maySend()).toBe(false);
   });
 
+  it('refuses a grant that would remove actions, and lets updateAcl name those that it removes', async () => {
+    const policy = '-s User:shop -r Group:news -d Allow';
+    const current = async () =>
+      (JSON.parse((await succeed('getAcl -s User:shop --json')).stdout) as { resource: string; sourceIps?: string[] }[]).filter(
+        ({ resource }) => resource === 'Group:news',
+      );
+    await succeed(`createAcl ${policy} -a Sub,Create -i 10.0.0.1`);
+    for (const line of [`${policy} -a Get`, '-s User:shop -r Group:news -d Deny -a Get'])
+      expect(await run(`createAcl ${line}`)).toMatchObject({
+        code: 2,
+        stderr: expect.stringMatching(/Allow Sub,Create on Group:news.*updateAcl/),
+      });
+    expect(await run(`createAcl ${policy} -a Sub,Create,Get`)).toMatchObject({ code: 0, stderr: '' });
+    expect(await current()).toMatchObject([{ actions: ['Sub', 'Create', 'Get'], sourceIps: ['10.0.0.1'] }]);
+    expect(await run(`updateAcl ${policy} -a Get`)).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('removed Allow Sub,Create on Group:news'),
+    });
+    expect(await current()).toMatchObject([{ actions: ['Get'], sourceIps: ['10.0.0.1'] }]);
+    await succeed(`createAcl ${policy} -a Get -i any`);
+    expect((await current())[0]?.sourceIps ?? []).toEqual([]);
+  });
+
   it('adds a second Deny to the first, and leaves replacing it to updateAcl', async () => {
     await allow('Topic:*');
     const deny = '-s User:shop -r Topic:orders -d Deny -a';

@@ -53,7 +53,7 @@ const changes: readonly Change[] = [
   { line: `updateTopic -c ${CLUSTER} -t orders -r 1 -w 1 -p 4`, typo: [CLUSTER, 3], isDone: refuses },
   { line: 'updateTopicPerm -t orders -p 4', typo: ['orders', 3], isDone: refuses },
   { line: 'updateOrderConf -t orders -m put -v a:1 --moveKeys', typo: ['orders', 0], only: 'b', withoutB: 'succeeds', isDone: refuses },
-  { line: 'deleteTopic -t orders', typo: ['orders', 3], again: 3, isDone: refuses },
+  { line: 'deleteTopic -t orders --force', typo: ['orders', 3], again: 3, isDone: refuses },
   {
     line: `updateSubGroup -c ${CLUSTER} -g audit -s false`,
     typo: [CLUSTER, 3],
@@ -71,7 +71,7 @@ const changes: readonly Change[] = [
     isDone: async (broker) => (await bed.admin.groups.consumeMode('audit', 'orders', bed.addresses[broker])) === 'POP',
   },
   {
-    line: 'deleteSubGroup -g billing -r true',
+    line: 'deleteSubGroup -g billing -r true --force',
     typo: ['billing', 0],
     isDone: async (broker) =>
       (await hasLetter(undefined)(broker)) && !(await bed.admin.groups.configs(bed.addresses[broker])).has('billing'),
@@ -263,7 +263,7 @@ describe('with a broker that stays away', () => {
     await exitsWith(0, 'broker remove b --gone');
     await bed.startBroker('b', { brokerName: 'old', brokerClusterName: 'Former' });
     await bed.stopBroker('b');
-    for (const line of ['updateTopic -t parcels', 'deleteTopic -t orders'])
+    for (const line of ['updateTopic -t parcels', 'deleteTopic -t orders --force'])
       expect(await exitsWith(0, line)).toContain('cluster Former is not running');
     expect([await bed.accepts('a', { topic: 'parcels' }), await bed.accepts('a')]).toEqual([true, false]);
   });

@@ -59,7 +59,7 @@ describe('the command line', () => {
     await rows('updateTopic -c east -t %DLQ%closed -r 1 -w 1 -p 2');
     await rows('send %DLQ%closed letter');
     await eventually(async () => (await run('dlq show closed')).stderr.includes('updateTopicPerm -t %DLQ%closed -p 6'));
-    await rows('topic delete %DLQ%closed -c east');
+    await rows('topic delete %DLQ%closed -c east --force');
   });
 
   it('takes commands in any case, and connection options before them', async () => {
@@ -287,7 +287,7 @@ it('moves the keys of an ordered topic with waiting messages only with --moveKey
     expect([line, code === 0, stderr]).toEqual([line, false, warning]);
   };
   const { metadata, topics } = client.admin();
-  for (const target of ['-c east', '-c west', `-b ${brokers[0]?.address}`]) await expectRefusal(`updateTopic ${target}`);
+  for (const target of ['-c east', '-c west', `-b ${brokers[0]?.address}`]) await expectRefusal(`updateTopic -w 8 ${target}`);
   await expectRefusal('updateOrderConf -m put -v a:2');
   const file = metadata.parse('[{"topicName":"parcels","readQueueNums":2,"writeQueueNums":2}]');
   for (const overwrite of [false, true])

@@ -23,7 +23,7 @@ beforeEach(async () => {
 afterEach(() => cluster.stop());
 
 it('updateTopic hides a queue only if -r is given', async () => {
-  const { stdout, stderr } = await runLine('updateTopic -t refunds -p 4 --json', options());
+  const { stdout, stderr } = await runLine('updateTopic -t refunds -w 8 -p 4 --json', options());
   expect(JSON.parse(stdout)).toMatchObject([{ readQueueNums: 16 }, { readQueueNums: 16 }]);
   expect(stderr).toContain('refunds keeps its 16 read queues');
   expect(await rows('updateTopic -t refunds -r 8')).toMatchObject([{ readQueueNums: 8 }, { readQueueNums: 8 }]);

@@ -30,14 +30,18 @@ export const scripts: Readonly<Record<string, readonly (readonly [line: string, 
     ['updateTopic -c DefaultCluster -t NAME -a +message.type=NORMAL', topic, route],
     ['sendMessage -t NAME -p 订单 -k key -c tag -b broker-a -i 1', message],
     ['updateTopicPerm -c DefaultCluster -t NAME -p 4', topic, route],
-    ['updateTopic -b $broker -t NAME -r 3 -w 2 -o true -a -message.type', topic, route, order],
+    ['updateTopic -b $broker -t NAME -r 3 -w 2 -p 6 -o true -a -message.type', topic, route, order],
     // The ordered topic has a waiting message. mqadmin moves its keys without asking, so it runs the line without the flag.
     ['updateOrderConf -t NAME -m put -v broker-a:1 --moveKeys', order],
     ['deleteTopic -c DefaultCluster -t NAME', topic, route],
   ],
   groups: [
     ['updateSubGroup -b $broker -g NAME -s false -m true -d true -o true -q 2 -r 3 -i 1 -w 2 -a false -p {"type":"EXPONENTIAL"}', group],
-    ['updateSubGroup -c DefaultCluster -g NAME', group],
+    // Only mqadmin resets the settings that a line omits.
+    [
+      'updateSubGroup -c DefaultCluster -g NAME -s true -m false -d false -o false -q 1 -r 16 -i 0 -w 1 -a true -p {"type":"CUSTOMIZED"}',
+      group,
+    ],
     ['setConsumeMode -c DefaultCluster -g NAME -t orders -m POP', mode],
     ['setConsumeMode -b $broker -g NAME -t orders -m PULL -q 0', mode],
     ['cloneGroupOffset -s late -d NAME -t orders', offsets],

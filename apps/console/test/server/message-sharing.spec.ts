@@ -78,7 +78,7 @@ describe.each([
   });
 
   it('loses its retry topic with deleteSubGroup -c', async () => {
-    await rocketmq('deleteSubGroup -c DefaultCluster -g render -r true');
+    await rocketmq('deleteSubGroup -c DefaultCluster -g render -r true --force');
     expect(await admin.topics.config(retries, fixture.cluster.broker().address)).toBeUndefined();
   });
 });

@@ -57,7 +57,7 @@ describe('the actions that the console offers', () => {
       ['changeLetters', () => api.call('POST dead-letters/dismiss', { group })],
       ['changeUsers', () => api.call('PUT user', { username, userStatus: 'enable' })],
       ['deleteGroup', () => api.call('DELETE group', { group })],
-      ['deleteTopic', () => api.call('DELETE topic', { topic })],
+      ['deleteTopic', () => api.call('DELETE topic', { topic, force: true })],
     ];
     const { forbidden } = await api.call('GET permissions', { topic, group });
     for (const [action, attempt] of attempts) {

@@ -99,8 +99,8 @@ export class Pile {
     try {
       for (const name of this.queueCounts.keys()) {
         const { topics, groups } = this.connection.unwrap().admin();
-        for (const topic of [name, `%RETRY%${name}`]) await topics.delete(topic);
-        await groups.delete(name, { cleanOffset: true });
+        for (const topic of [name, `%RETRY%${name}`]) await topics.delete(topic, 'all', { force: true });
+        await groups.delete(name, { cleanOffset: true, force: true });
       }
     } finally {
       await this.connection.close();

@@ -49,10 +49,10 @@ export interface CallOptions {
   readonly failWhenFull?: boolean;
   /**
    * Sends a request that the peer answers at once. It is called while the call waits on a quiet connection, so that a peer that is slow with this
-   * call does not pass for a dead one and lose its connection. @internal
+   * call does not pass for a dead one and lose its connection.
    */
   readonly probe?: ((peer: Peer) => void) | undefined;
-  /** With `probe`: a longer time limit, which applies for as long as the peer shows that it is alive. @internal */
+  /** With `probe`: a longer time limit, which applies for as long as the peer shows that it is alive. */
   readonly aliveTimeoutMs?: number | undefined;
 }
 

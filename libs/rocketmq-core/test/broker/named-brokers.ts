@@ -7,6 +7,7 @@ import { MemoryFileSystem } from '../../testing/memory-file-system.js';
 import { MemoryNetwork } from '../../testing/memory-network.js';
 import { Scheduler, SimulatedProcess } from '../../testing/scheduler.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
+import { disposableStore } from '../../testing/store-fixtures.js';
 
 export const [A, B, NS1, NS2, CLIENT] = ['10.0.0.1', '10.0.0.2', '10.0.1.1', '10.0.1.2', '10.0.2.1'] as const;
 export const NAME_SERVERS = [`${NS1}:9876`, `${NS2}:9876`];
@@ -40,7 +41,14 @@ export function newBroker(host: string, more: Partial<BrokerConfig> = {}, files?
   const warnings: string[] = [];
   const logger: Logger = { log: (level, text) => void ((level === 'warn' || level === 'error') && warnings.push(text)) };
   const runtime = { ...processOn(host, files), logger };
-  const small = { mappedFileSizeCommitLog: 65_536, maxHashSlotNum: 16, maxIndexNum: 64, timerWheelEnable: false, scrubBytesPerSecond: 0 };
+  const small = {
+    ...disposableStore,
+    mappedFileSizeCommitLog: 65_536,
+    maxHashSlotNum: 16,
+    maxIndexNum: 64,
+    timerWheelEnable: false,
+    scrubBytesPerSecond: 0,
+  };
   const place = { bindAddress: host, allowAnonymous: true, brokerName: 'b', storePathRootDir: '/store' };
   return {
     ...runtime,

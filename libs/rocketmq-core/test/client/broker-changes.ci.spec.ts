@@ -79,7 +79,7 @@ describe('drain', () => {
   it('does not wait for a group that was deleted with its topics', async () => {
     for (const topic of ['%RETRY%gone', '%DLQ%gone']) await create(topic, 'all');
     await send('%DLQ%gone', B, ['1']);
-    await admin.groups.delete('gone', { deleteTopics: true });
+    await admin.groups.delete('gone', { deleteTopics: true, force: true });
     expect((await admin.topics.list()).join()).not.toContain('gone');
     await admin.procedures.drain('broker-b', quick);
   });

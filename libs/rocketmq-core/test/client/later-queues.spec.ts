@@ -66,7 +66,7 @@ async function fill(topic: string, brokerName: string, queueId: number, bodies: 
   await producer.start();
   for (const body of bodies) await producer.send({ topic, body }, { queue: { topic, brokerName, queueId } });
   await sender.shutdown();
-  await topics.createOrUpdate({ topic, writeQueueNums: queueId + 1, readQueueNums: queueId + 1 }, { brokerName });
+  await topics.createOrUpdate({ topic, writeQueueNums: queueId + 1, readQueueNums: queueId + 1, perm: 6 }, { brokerName });
 }
 
 describe.each(Object.entries(modes))('a running consumer (%s)', (mode, start) => {

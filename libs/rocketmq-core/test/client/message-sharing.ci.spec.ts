@@ -262,7 +262,7 @@ describe('consumers that share messages', () => {
       const member = await scene.member(noting(calls));
       await eventually(() => member.problems.length > 0);
       expect(member.problems).toMatchObject([{ topic: scene.name, remedy: expect.stringContaining('consumeEnable') }]);
-      await scene.admin.groups.createOrUpdate({ groupName: scene.name });
+      await scene.admin.groups.createOrUpdate({ groupName: scene.name, consumeEnable: true });
       await eventually(() => member.problems.length === 0);
     });
 

@@ -126,7 +126,7 @@ describe('the administration of groups that pop', () => {
     await admin.topics.createOrUpdate({ topic: '%RETRY%slow_jobs', readQueueNums: 1, writeQueueNums: 1 });
     const names = async () => (await admin.topics.list()).filter((topic) => topic.endsWith('_jobs'));
     expect(await names()).toContain('%RETRY%render_jobs');
-    await admin.topics.delete('jobs');
+    await admin.topics.delete('jobs', 'all', { force: true });
     expect(await names()).toEqual(['%RETRY%slow_jobs']);
   });
 });

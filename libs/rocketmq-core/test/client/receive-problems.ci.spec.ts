@@ -57,7 +57,7 @@ async function listen(client: ClientInstance, group: string, topics: readonly st
 }
 
 describe('a consumer that cannot receive', () => {
-  const createGroup = (more = {}) => root.admin().groups.createOrUpdate({ groupName: 'billing', ...more });
+  const createGroup = (more = {}) => root.admin().groups.createOrUpdate({ groupName: 'billing', consumeEnable: true, ...more });
 
   it.each([
     {

@@ -164,7 +164,7 @@ describe('a consumer that runs while its topic is deleted and made again', () =>
       for (const body of bodies) await producer.send({ topic: 'T', body });
     };
     await make(names('old', 5));
-    return { client, producer, makeAgain: () => topics.delete('T').then(() => make(names('new', 8))) };
+    return { client, producer, makeAgain: () => topics.delete('T', 'all', { force: true }).then(() => make(names('new', 8))) };
   }
 
   it.each(['CLUSTERING', 'BROADCASTING'] as const)('gets every new message with %s', async (messageModel) => {

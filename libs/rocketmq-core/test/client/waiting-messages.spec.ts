@@ -24,7 +24,7 @@ it.each([
   for (const body of ['old', 'new']) {
     await topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 });
     await producer.send({ topic, body, ...delay });
-    if (body === 'old') await topics.delete(topic);
+    if (body === 'old') await topics.delete(topic, 'all', { force: true });
   }
   const inbox = new Inbox<string>();
   await client

@@ -97,6 +97,7 @@ export function describeWaitingMessages(clientOf: () => ClientInstance): void {
     expect(await update({})).toBe(16);
     expect(await update({ writeQueueNums: 20 })).toBe(20);
     expect(await update({ readQueueNums: 8, writeQueueNums: 12 })).toBe(8);
-    expect(await update({})).toBe(12);
+    expect(await update({})).toBe(8);
+    expect(await update({ writeQueueNums: 4 })).toBe(12);
   });
 }

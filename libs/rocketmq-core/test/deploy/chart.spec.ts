@@ -83,7 +83,8 @@ describe('the chart', () => {
   });
 
   it('keeps the flush and the checksums of the broker, unless the values turn them off', async () => {
-    const names = Object.keys(envOf(await Manifests.render(withoutTls)));
+    const names = Object.keys(envOf(await Manifests.render(withoutTls)) ?? {});
+    expect(names).toContain('ROCKETMQ_STORE_PATH_ROOT_DIR');
     expect(names.filter((name) => /FLUSH_DISK_TYPE|PROP_CRC/.test(name))).toEqual([]);
     const off = await Manifests.render({ ...withoutTls, 'broker.config.enabledAppendPropCRC': false });
     expect(envOf(off)).toMatchObject({ ROCKETMQ_ENABLED_APPEND_PROP_CRC: 'false' });

@@ -325,7 +325,7 @@ describe.each(apacheServers)('our client with $title', (server) => {
     const progress = await groups.progress('tag-group', 'tags');
     expect(progress.map(({ queue }) => queue.queueId).sort()).toEqual([0, 1, 2, 3]);
     expect(progress.reduce((sum, { offsets }) => sum + offsets.brokerOffset, 0)).toBe(32);
-    await topics.delete(topic);
+    await topics.delete(topic, 'all', { force: true });
     await eventually(
       'the list without the topic',
       () => topics.list(),

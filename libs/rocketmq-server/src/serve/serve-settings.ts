@@ -28,7 +28,7 @@ const ownSettings = {
 
 export const serveSettings = {
   ...ownSettings,
-  ...withFallbacks(brokerAppSettings, { ...applicationFeatures, flushDiskType: 'SYNC_FLUSH', enableInnerNamesrv: true }),
+  ...withFallbacks(brokerAppSettings, { ...applicationFeatures, enableInnerNamesrv: true }),
   namesrvAddr: {
     ...brokerAppSettings.namesrvAddr,
     doc: 'Addresses of the name servers, including the one in this process, separated by semicolons. The broker always registers with that one.',

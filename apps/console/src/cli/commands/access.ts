@@ -1,4 +1,5 @@
 import { type AclInfo, isNoPermission, type UserInfo } from 'rocketmq-core/client';
+import { omittedActions } from 'rocketmq-core/internal/client';
 import { defineCommand, optional, required, type ValuesOf } from '../definition/command.js';
 import { NotFound, UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
@@ -185,20 +186,42 @@ type PolicyRow = ReturnType<typeof policiesOf>[number];
 /** As in mqadmin, a resource on the command line never means a `Default` policy. */
 const isFor = (policy: PolicyRow, resource: string) => policy.policyType !== 'Default' && policy.resource === resource;
 
+const ANY = 'any';
+
 const policyOptions = {
   ...subjectOptions,
   resources: required('r', listOf(resourcePattern), 'comma-separated resources, such as Topic:orders*,Group:billing'),
   actions: required('a', listOf(oneOf(...actionNames)), `comma-separated actions: ${actionNames.join(', ')}`),
   decision: required('d', oneOf('Allow', 'Deny'), 'whether to allow or deny the actions'),
-  sourceIp: optional('i', listOf(name), 'apply the policy only to clients at these IP addresses or CIDR blocks'),
+  sourceIp: optional(
+    'i',
+    listOf(name),
+    `apply the policy only to clients at these IP addresses or CIDR blocks; ${ANY} lifts an earlier limit`,
+  ),
 };
 
-function putPolicies(session: Session, choice: ValuesOf<typeof policyOptions>, keepsDenials?: (address: string) => Promise<boolean>) {
+/** @param replaces whether the policies may remove actions */
+async function putPolicies(session: Session, choice: ValuesOf<typeof policyOptions>, replaces: boolean) {
   const { subject, resources, actions, decision, sourceIp, ...target } = choice;
-  const policies = resources.map((resource) => ({ resource, actions, decision, sourceIps: sourceIp }));
-  return changeAccess(session, target, { username: subject, updated: resources }, async (broker) =>
-    session.admin.acls.put(subject, policies, broker, { keepDenials: await keepsDenials?.(broker.address) }),
-  );
+  const sourceIps = sourceIp?.join() === ANY ? [] : sourceIp;
+  const notes = new Set<string>();
+  const rows = await changeAccess(session, target, { username: subject, updated: resources }, async (broker) => {
+    const current = await currentPolicies(session, subject, broker.address);
+    // `put` then fails with the broker's own reason, which may also be that the user is unknown.
+    if (current === undefined && !replaces)
+      notes.add('createAcl has to read the current policies, which needs Get on the cluster; updateAcl replaces them unread');
+    const policies = resources.map((resource) => ({ resource, old: current?.find((policy) => isFor(policy, resource)) }));
+    const addressesOf = (old?: PolicyRow) => sourceIps ?? (replaces && old?.decision === decision ? old.sourceIps : undefined);
+    const settings = policies.map(({ resource, old }) => ({ resource, actions, decision, sourceIps: addressesOf(old) }));
+    await session.admin.acls.put(subject, settings, broker, { keepDenials: !replaces });
+    if (current === undefined) notes.add('any earlier policies for these resources were replaced; checking them needs Get on the cluster');
+    for (const { resource, old } of policies) {
+      const removed = old?.decision !== decision ? (old?.actions ?? []) : replaces ? omittedActions(old.actions, actions) : [];
+      if (removed.length > 0) notes.add(`the new policy has removed ${old?.decision} ${removed.join()} on ${resource}`);
+    }
+  });
+  for (const note of notes) session.output.note(note);
+  return rows;
 }
 
 const createAcl = defineCommand({
@@ -206,29 +229,15 @@ const createAcl = defineCommand({
   refusesOverrides,
   summary: 'Grant or deny a user access to resources',
   options: policyOptions,
-  async run(choice, session) {
-    const notes = new Set<string>();
-    const rows = await putPolicies(session, choice, async (address) => {
-      const current = await currentPolicies(session, choice.subject, address);
-      if (current === undefined)
-        notes.add('any earlier policies for these resources were replaced; checking them needs Get on the cluster');
-      for (const old of current ?? []) {
-        if (old.decision !== choice.decision && choice.resources.some((resource) => isFor(old, resource)))
-          notes.add(`the new policy has replaced this one: ${old.decision} ${old.actions?.join()} on ${old.resource}`);
-      }
-      return current !== undefined;
-    });
-    if (rows.length > 0) for (const note of notes) session.output.note(note);
-    return rows;
-  },
+  run: (choice, session) => putPolicies(session, choice, false),
 });
 
 const updateAcl = defineCommand({
   name: 'updateAcl',
   refusesOverrides,
-  summary: "Replace a user's policies for the given resources",
+  summary: "Replace the actions in a user's policies for the given resources",
   options: policyOptions,
-  run: (choice, session) => putPolicies(session, choice),
+  run: (choice, session) => putPolicies(session, choice, true),
 });
 
 async function deletePolicies(session: Session, target: Target, subject: string, resources: readonly string[]) {

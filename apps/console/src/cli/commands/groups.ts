@@ -12,7 +12,7 @@ import {
   SubscriptionGroupConfig,
   topicOfPopRetry,
 } from 'rocketmq-core/internal/protocol';
-import { defaulted, defineCommand, optional, required, type ValuesOf } from '../definition/command.js';
+import { defaulted, defineCommand, flag, optional, required, type ValuesOf } from '../definition/command.js';
 import { UsageError } from '../definition/errors.js';
 import { messageOf } from 'rocketmq-core/internal/base';
 import type { Session } from '../definition/session.js';
@@ -25,6 +25,7 @@ import {
   findBrokers,
   findGroup,
   findRoute,
+  findScope,
   groupOption,
   inCluster,
   type Target,
@@ -139,39 +140,48 @@ const retryPolicy: ValueType<SubscriptionGroupConfig['groupRetryPolicy']> = {
   },
 };
 
+/** Where the defaults of mqadmin differ from those of a broker. */
+const NEW_GROUP = { consumeFromMinEnable: false, consumeBroadcastEnable: false };
+
 const updateSubGroup = defineCommand({
   name: 'updateSubGroup',
-  summary: 'Create a consumer group, or replace its settings',
+  summary: 'Create a consumer group, or change the settings that you name',
   options: {
     groupName: groupOption,
     ...targetOptions,
-    consumeEnable: defaulted('s', boolean, 'whether the group is allowed to consume messages', true),
-    consumeFromMinEnable: defaulted('m', boolean, 'whether the group is allowed to consume from the minimum offset', false),
-    consumeBroadcastEnable: defaulted('d', boolean, 'whether the group is allowed to consume in broadcasting mode', false),
-    consumeMessageOrderly: defaulted('o', boolean, 'whether the group consumes messages in order', false),
-    retryQueueNums: defaulted('q', integer(0, 65_535), 'the number of queues in the retry topic', 1),
-    retryMaxTimes: defaulted('r', integer(0, INT_MAX), 'the maximum number of retries per message', 16),
+    consumeEnable: optional('s', boolean, 'whether the group is allowed to consume messages (new group: true)'),
+    consumeFromMinEnable: optional('m', boolean, 'whether the group is allowed to consume from the minimum offset (new group: false)'),
+    consumeBroadcastEnable: optional('d', boolean, 'whether the group is allowed to consume in broadcasting mode (new group: false)'),
+    consumeMessageOrderly: optional('o', boolean, 'whether the group consumes messages in order (new group: false)'),
+    retryQueueNums: optional('q', integer(0, 65_535), 'the number of queues in the retry topic (new group: 1)'),
+    retryMaxTimes: optional('r', integer(0, INT_MAX), 'the maximum number of retries per message (new group: 16)'),
     groupRetryPolicy: optional('p', retryPolicy, 'the retry policy, which sets the delays between retries'),
-    brokerId: defaulted('i', integer(), 'the id of the replica that consumers read from', 0),
-    whichBrokerWhenConsumeSlowly: defaulted('w', integer(), 'the id of the replica that consumers read from when they fall far behind', 1),
-    notifyConsumerIdsChanged: defaulted('a', boolean, 'whether to trigger a rebalance as soon as a consumer joins or leaves', true),
+    brokerId: optional('i', integer(), 'the id of the replica that consumers read from (new group: 0)'),
+    whichBrokerWhenConsumeSlowly: optional(
+      'w',
+      integer(),
+      'the id of the replica that consumers read from when they fall far behind (new group: 1)',
+    ),
+    notifyConsumerIdsChanged: optional(
+      'a',
+      boolean,
+      'whether to trigger a rebalance as soon as a consumer joins or leaves (new group: true)',
+    ),
     attributes: optional('', attributeChanges, 'the group attributes to set (+name=value) or remove (-name)'),
   },
-  run: ({ brokerAddr, clusterName, brokerName, notifyConsumerIdsChanged, ...settings }, session) =>
-    changeBrokers(
-      session,
-      {
-        brokerAddr,
-        clusterName,
-        brokerName,
-        report: (scope) => (settings.consumeEnable ? warnOfAbsent(session, scope, 'updateSubGroup') : reportAbsent(session, scope)),
-      },
-      'masters',
-      async (address) => {
-        await session.admin.groups.createOrUpdate({ ...settings, notifyConsumerIdsChangedEnable: notifyConsumerIdsChanged }, { address });
-        return { updated: settings.groupName };
-      },
-    ),
+  run({ brokerAddr, clusterName, brokerName, notifyConsumerIdsChanged, ...settings }, session) {
+    const { groups } = session.admin;
+    const given = Object.entries({ ...settings, notifyConsumerIdsChangedEnable: notifyConsumerIdsChanged });
+    const named = Object.fromEntries(given.filter(([, value]) => value !== undefined));
+    const report = (scope: BrokerScope) =>
+      settings.consumeEnable === false ? reportAbsent(session, scope) : warnOfAbsent(session, scope, 'updateSubGroup');
+    return changeBrokers(session, { brokerAddr, clusterName, brokerName, report }, 'masters', async (address) => {
+      const current = (await groups.config(settings.groupName, address)) ?? NEW_GROUP;
+      // In a request, `attributes` lists changes.
+      await groups.put({ ...current, attributes: new Map(), ...named, groupName: settings.groupName }, { address });
+      return { updated: settings.groupName };
+    });
+  },
 });
 
 const setConsumeMode = defineCommand({
@@ -182,11 +192,10 @@ const setConsumeMode = defineCommand({
     topicName: topicOption,
     ...targetOptions,
     mode: required('m', oneOf(...messageRequestModes), 'the consume mode; it applies only to consumers with clientRebalance=false'),
-    popShareQueueNum: defaulted(
+    popShareQueueNum: optional(
       'q',
       integer(0, 65_535),
       'in POP mode, let each consumer also read the queues of this many other consumers; with 0, every consumer reads all queues (Apache brokers only)',
-      0,
     ),
   },
   run: ({ groupName, topicName, mode, popShareQueueNum, ...target }, session) =>
@@ -221,6 +230,14 @@ async function isUnknownGroup(session: Session, group: string, { brokerAddr }: T
   return true;
 }
 
+/** All brokers are checked before the first one changes. With -b, only the POP retry topics go, together with the offsets. */
+async function assertNothingPending(session: Session, group: string, target: Target, removeOffset: boolean): Promise<void> {
+  const { groups } = session.admin;
+  if (target.brokerAddr !== undefined) return removeOffset ? groups.assertNothingPending(group, [target.brokerAddr], false) : undefined;
+  const addresses = (await findScope(session, target)).masters.map(({ address }) => address);
+  return groups.assertNothingPending(group, addresses, true);
+}
+
 const deleteSubGroup = defineCommand({
   name: 'deleteSubGroup',
   summary: 'Delete a consumer group and, unless -b is given, its retry and dead-letter topics',
@@ -229,17 +246,19 @@ const deleteSubGroup = defineCommand({
     brokerAddr: targetOptions.brokerAddr,
     clusterName: targetOptions.clusterName,
     removeOffset: defaulted('r', boolean, "also delete the group's consumer offsets", false),
+    force: flag('', 'delete the group even if it has waiting retries or pending dead letters'),
   },
-  async run({ groupName, removeOffset, ...named }, session) {
+  async run({ groupName, removeOffset, force, ...named }, session) {
     const target = await targetOrOnlyCluster(session, named);
     const isUnknown = await isUnknownGroup(session, groupName, target);
+    if (force !== true && !isUnknown) await assertNothingPending(session, groupName, target, removeOffset);
     // The offsets of the group name these topics, and may go with it.
     const popRetryTopics = target.clusterName === undefined ? [] : await ownPopRetryTopics(session, groupName);
     // A refusal ends the command, whereas an absent broker does not.
     const scopes: BrokerScope[] = [];
     const report = (scope: BrokerScope) => void scopes.push(scope);
     const rows = await changeBrokers(session, { ...target, report }, 'masters', async (address) => {
-      await session.admin.groups.delete(groupName, { cleanOffset: removeOffset, target: { address } });
+      await session.admin.groups.delete(groupName, { cleanOffset: removeOffset, force: true, target: { address } });
       return isUnknown ? { notFound: groupName } : { deleted: groupName };
     });
     const isRefused = session.hasFailures;
@@ -250,7 +269,7 @@ const deleteSubGroup = defineCommand({
     if ((await session.admin.topics.route(letterStates)) !== undefined) topics.push(letterStates);
     const deletedTopics: string[] = [];
     for (const topic of topics) {
-      await session.admin.topics.delete(topic, { cluster: target.clusterName }).then(
+      await session.admin.topics.delete(topic, { cluster: target.clusterName }, { force: true }).then(
         () => deletedTopics.push(topic),
         (error: unknown) => session.fail(error),
       );

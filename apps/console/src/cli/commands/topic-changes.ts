@@ -1,4 +1,6 @@
-import { defaulted, defineCommand, flag, optional, required, unsupported } from '../definition/command.js';
+import type { TopicSettings } from 'rocketmq-core/client';
+import { acrossBrokers } from 'rocketmq-core/internal/client';
+import { defineCommand, flag, optional, required, unsupported } from '../definition/command.js';
 import { NotFound, UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
 import { attributeChanges, boolean, expected, integer, name, oneOf, type ValueType } from '../definition/values.js';
@@ -22,11 +24,26 @@ const queuesByBroker: ValueType<Map<string, number>> = {
     ),
 };
 
+/** The settings that the topic will have, by the name of the broker. A broker that fails is left out, because the change itself reports it. */
+async function plannedSettings(session: Session, target: Target, settings: TopicSettings) {
+  const { cluster, topics } = session.admin;
+  const names = await onBrokers(session, target, undefined);
+  const masters = names.size === 0 ? [] : (await cluster.brokers()).filter(({ role }) => role === 'master');
+  const brokers = [...names.keys()].sort().flatMap((brokerName) => {
+    const address = target.brokerAddr ?? masters.find((master) => master.brokerName === brokerName)?.address;
+    return address === undefined ? [] : [{ brokerName, address }];
+  });
+  const planAt = async ({ brokerName, address }: (typeof brokers)[number]) => [
+    [brokerName, await topics.changedAt(settings, address)] as const,
+  ];
+  return new Map((await acrossBrokers(brokers, planAt)).items);
+}
+
 /** Brokers keep their places in the list, because a place decides which keys a broker gets. */
-async function fixedQueues(session: Session, target: Target, { topic, writeQueueNums }: { topic: string; writeQueueNums: number }) {
+async function fixedQueues(session: Session, target: Target, topic: string, planned: ReadonlyMap<string, { writeQueueNums: number }>) {
   const brokers = await findBrokers(session, target);
   const queues = new Map(await session.admin.orderConf.get(topic));
-  for (const { brokerName } of brokers) queues.set(brokerName, writeQueueNums);
+  for (const [brokerName, { writeQueueNums }] of planned) queues.set(brokerName, writeQueueNums);
   if ((target.brokerAddr ?? target.brokerName) !== undefined) return queues;
   const kept = namesOf([...brokers, ...(await findScope(session, target)).absent]);
   return new Map([...queues].filter(([brokerName]) => kept.includes(brokerName)));
@@ -34,22 +51,21 @@ async function fixedQueues(session: Session, target: Target, { topic, writeQueue
 
 const updateTopic = defineCommand({
   name: 'updateTopic',
-  summary: 'Create a topic, or replace its settings',
+  summary: 'Create a topic, or change the settings that you name',
   options: {
     topic: topicOption,
     ...targetOptions,
     readQueueNums: optional(
       'r',
       queueCount,
-      'the number of queues that consumers read from (default: 8); if omitted, every queue that is or was writable stays readable',
+      'the number of queues that consumers read from (new topic: 8); if omitted, every queue that is or was writable stays readable',
     ),
-    writeQueueNums: defaulted('w', queueCount, 'the number of queues that producers write to', 8),
-    perm: defaulted('p', permission, PERMISSION_HELP, READ_WRITE),
-    order: defaulted(
+    writeQueueNums: optional('w', queueCount, 'the number of queues that producers write to (new topic: 8)'),
+    perm: optional('p', permission, `${PERMISSION_HELP}; a new topic has 6`),
+    order: optional(
       'o',
       boolean,
-      'enable strict ordering: a sharding key always maps to the same queue, even while a broker is down',
-      false,
+      'enable strict ordering: a sharding key always maps to the same queue, even while a broker is down (new topic: false)',
     ),
     attributes: optional('a', attributeChanges, 'the topic attributes to set (+name=value) or remove (-name)'),
     onlyNew: flag('', 'fail if the topic already exists'),
@@ -60,27 +76,34 @@ const updateTopic = defineCommand({
   async run({ topic, readQueueNums, writeQueueNums, perm, order, attributes, onlyNew, moveKeys, ...target }, session) {
     const { topics, orderConf } = session.admin;
     if (onlyNew && (await topics.route(topic)) !== undefined)
-      throw new UsageError(`topic ${topic} already exists; use updateTopic to replace its settings`);
-    const settings = { topic, readQueueNums, writeQueueNums, perm, order };
-    const fixed = order ? await fixedQueues(session, target, settings) : undefined;
-    await announceKeyMoves(session, [{ topic, brokers: await onBrokers(session, target, settings), fixed }], moveKeys);
-    if (readQueueNums !== undefined && readQueueNums < writeQueueNums)
+      throw new UsageError(`topic ${topic} already exists; use updateTopic to change its settings`);
+    const planned = await plannedSettings(session, target, { topic, readQueueNums, writeQueueNums, perm, order });
+    // The fixed queue list follows the write queues of a topic that is or becomes ordered.
+    const isOrdered = order ?? (writeQueueNums !== undefined && [...planned.values()].some((one) => one.order));
+    const fixed = isOrdered ? await fixedQueues(session, target, topic, planned) : undefined;
+    await announceKeyMoves(session, [{ topic, brokers: planned, fixed }], moveKeys);
+    const hiding = [...planned.values()].find((one) => readQueueNums !== undefined && readQueueNums < one.writeQueueNums);
+    if (hiding !== undefined)
       session.output.note(
-        `consumers will read only ${readQueueNums} of the ${writeQueueNums} queues that producers write to; omit -r to make them all readable`,
+        `consumers will read only ${readQueueNums} of the ${hiding.writeQueueNums} queues that producers write to; omit -r to make them all readable`,
       );
-    const closes = (perm & READ_WRITE) !== READ_WRITE;
+    const closes = perm !== undefined && (perm & READ_WRITE) !== READ_WRITE;
     // A refusal ends the command, whereas an absent broker does not.
     const missed: BrokerScope[] = [];
     const report = (holders: BrokerScope, whole: BrokerScope) =>
       closes && holders.absent.length > 0 ? void missed.push(holders) : warnOfAbsent(session, whole, 'updateTopic');
     const rows = await changeBrokers(session, { ...target, topic, report }, 'masters', async (address) => {
-      const applied = { ...settings, readQueueNums: readQueueNums ?? (await topics.defaultReadQueues(settings, address)) };
-      await topics.createOrUpdate({ ...applied, attributes }, { address });
-      if (readQueueNums === undefined && applied.readQueueNums > Math.max(8, writeQueueNums))
+      const {
+        topicFilterType: _,
+        topicSysFlag: __,
+        ...applied
+      } = await topics.changedAt({ topic, readQueueNums, writeQueueNums, perm, order }, address);
+      await topics.createOrUpdate({ topic, readQueueNums, writeQueueNums, perm, order, attributes }, { address });
+      if (readQueueNums === undefined && writeQueueNums !== undefined && applied.readQueueNums > Math.max(8, writeQueueNums))
         session.output.note(
           `${topic} keeps its ${applied.readQueueNums} read queues on ${address}, because they may contain messages or receive delayed ones; use -r to override this`,
         );
-      return applied;
+      return { topic, ...applied };
     });
     if (fixed !== undefined && !session.hasFailures) await orderConf.set(topic, fixed);
     for (const scope of missed) reportAbsent(session, scope);
@@ -135,13 +158,17 @@ const updateOrderConf = defineCommand({
 const deleteTopic = defineCommand({
   name: 'deleteTopic',
   summary: 'Delete a topic and its messages',
-  options: { topic: topicOption, clusterName: optional('c', name, 'the cluster name; required if there is more than one cluster') },
-  async run({ topic, clusterName: named }, session) {
+  options: {
+    topic: topicOption,
+    clusterName: optional('c', name, 'the cluster name; required if there is more than one cluster'),
+    force: flag('', 'delete the topic even if it has unconsumed or delayed messages, undecided transactions or pending dead letters'),
+  },
+  async run({ topic, clusterName: named, force }, session) {
     const clusterName = named ?? (await onlyCluster(session, 'specify a cluster with -c'));
     const scope = await findScope(session, { clusterName });
     await findRoute(session, topic);
     noteReach(session, scope);
-    await session.admin.topics.delete(topic, { cluster: clusterName });
+    await session.admin.topics.delete(topic, { cluster: clusterName }, { force });
     return { cluster: clusterName, deleted: topic };
   },
 });

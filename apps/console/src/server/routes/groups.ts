@@ -130,13 +130,12 @@ export const groupHandlers = {
     if (found === undefined) throw noGroup(group);
     await scope.change(async (address) => {
       const master = scope.masters.find((one) => one.address === address);
-      const config = found.brokers.find(({ brokerName }) => brokerName === master?.brokerName)?.config;
-      // In a request, `attributes` lists changes.
-      if (config !== undefined) await admin.groups.createOrUpdate({ ...config, ...changes, attributes: new Map() }, { address });
+      if (found.brokers.some(({ brokerName }) => brokerName === master?.brokerName))
+        await admin.groups.createOrUpdate({ groupName: group, ...changes }, { address });
     }, 'save the settings again');
   },
 
-  'DELETE group': ({ group }, { admin }) => admin.groups.delete(group, { cleanOffset: true }),
+  'DELETE group': ({ group, force }, { admin }) => admin.groups.delete(group, { cleanOffset: true, force }),
 
   async 'GET group/reset'({ group, topic, to, brokerName: only }, view) {
     await requireTopic(view, topic);

@@ -166,17 +166,15 @@ export const topicHandlers = {
       );
     for (const { address } of masters) {
       const config = configs.find((one) => one.address === address);
-      const settings = withReadQueues(changes, config);
-      // `put` keeps the settings that the page does not show.
-      await (config ? topics.put({ ...config, ...settings }, address) : topics.createOrUpdate({ topic, ...settings }, { address }));
+      await topics.createOrUpdate({ topic, ...withReadQueues(changes, config) }, { address });
     }
     if (brokerNames === undefined) scope.assertComplete('save the settings again');
   },
 
-  async 'DELETE topic'({ topic }, view) {
+  async 'DELETE topic'({ topic, force }, view) {
     await requireTopic(view, topic);
     if ((await kindOf(view, topic)) === 'system')
       throw new ApiError('refused', `${topic} is a system topic and cannot be deleted`, 'topic');
-    await view.admin.topics.delete(topic);
+    await view.admin.topics.delete(topic, 'all', { force });
   },
 } satisfies Partial<Handlers>;

@@ -1,5 +1,5 @@
 import { useMutation } from '@tanstack/react-query';
-import { App, Button, type ButtonProps, Flex, Form, Input, Modal } from 'antd';
+import { App, Button, type ButtonProps, Checkbox, Flex, Form, Input, Modal } from 'antd';
 import { type ReactNode, useId, useRef, useState } from 'react';
 import { type Permission, useAllowed } from '../api/permissions.js';
 import { useI18n } from '../i18n/index.js';
@@ -100,13 +100,15 @@ export function ActionDialog<Values, Result = unknown>(props: ActionProps<Values
 
 export const rowButton: ButtonProps = { type: 'link', size: 'small' };
 
-interface DeleteProps extends Pick<ActionProps<unknown>, 'button' | 'needs' | 'run'> {
+interface DeleteProps extends Pick<ActionProps<{ force?: boolean }>, 'button' | 'needs' | 'run'> {
   readonly name: string;
   /** What the deletion destroys. */
   readonly loss: string;
+  /** Offers to delete pending messages too, which the server otherwise refuses. */
+  readonly canForce?: boolean;
 }
 
-export function DeleteDialog({ name, loss, ...props }: DeleteProps) {
+export function DeleteDialog({ name, loss, canForce, ...props }: DeleteProps) {
   const { t } = useI18n();
   return (
     <ActionDialog
@@ -128,6 +130,11 @@ export function DeleteDialog({ name, loss, ...props }: DeleteProps) {
       >
         <Input autoComplete="off" />
       </Form.Item>
+      {canForce && (
+        <Form.Item name="force" valuePropName="checked">
+          <Checkbox>{t.forceDeletion}</Checkbox>
+        </Form.Item>
+      )}
     </ActionDialog>
   );
 }

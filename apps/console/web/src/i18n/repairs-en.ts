@@ -1,4 +1,5 @@
 export const repairs = {
+  forceDeletion: 'Force the deletion, even if it destroys pending messages',
   reset: {
     action: 'Reset offsets',
     done: 'Offsets reset',

@@ -1,4 +1,5 @@
 export const repairs = {
+  forceDeletion: '强制删除，即使会销毁尚待处理的消息',
   reset: {
     action: '重置消费位点',
     done: '消费位点已重置',

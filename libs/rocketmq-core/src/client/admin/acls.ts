@@ -11,7 +11,7 @@ import {
 import { InvalidInput } from '../errors.js';
 import { parseSwitches } from '../config/ranges.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
-import { withCurrentDenials } from './denials.js';
+import { withCurrentEntries } from './added-policies.js';
 import { REPEAT_THERE } from './broker-scope.js';
 
 /** What a user may do with some resources. */
@@ -32,7 +32,8 @@ export class AclAdmin {
 
   /**
    * Gives policies to a user on every broker of the target. A policy replaces an earlier one of its type for the same resource.
-   * @param options with `keepDenials`, a `Deny` is added to an earlier `Deny` instead, which needs the permission to read policies
+   * @param options with `keepDenials`, the call only adds: a `Deny` joins an earlier `Deny`, a grant keeps its addresses, and a policy that would
+   * remove an action is refused. That needs the permission to read policies
    * @throws CallRefused when there is no such user or a policy cannot have an effect, InvalidInput, OperationFailed
    */
   async put(
@@ -50,7 +51,7 @@ export class AclAdmin {
     }
     await this.call.change(target, limits, async (address) => {
       const current = keepDenials ? await this.get(username, address, limits) : undefined;
-      const body = encodeAclInfo({ subject, policies: withCurrentDenials(policyInfosOf(inCluster), current) });
+      const body = encodeAclInfo({ subject, policies: withCurrentEntries(policyInfosOf(inCluster), current) });
       await this.call.broker(address, AuthCreateAcl, { subject }, { ...limits, body });
     });
   }

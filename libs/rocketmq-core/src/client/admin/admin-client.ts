@@ -14,6 +14,7 @@ import { MessageAdmin } from './messages.js';
 import { MetadataAdmin } from './metadata/metadata.js';
 import { OffsetAdmin } from './offsets.js';
 import { OrderConfAdmin } from './order-conf.js';
+import { PendingMessages } from './pending-messages.js';
 import { brokerTools, type WholeBrokerParts } from './procedures/brokers/broker-tools.js';
 import { Procedures } from './procedures/procedures.js';
 import { ReplicationAdmin } from './replication.js';
@@ -51,9 +52,10 @@ export class AdminClient {
   constructor(parts: AdminParts & WholeBrokerParts) {
     const call = new AdminCall(parts);
     this.nameInCluster = (name) => call.nameInCluster(name);
-    this.topics = new TopicAdmin(call);
+    const guard = new PendingMessages(() => brokerTools(parts, this));
+    this.topics = new TopicAdmin(call, guard);
     const store = new StoreReader(call);
-    this.groups = new GroupAdmin(call, this.topics);
+    this.groups = new GroupAdmin(call, this.topics, guard);
     this.offsets = new OffsetAdmin(call, this.topics, store);
     this.orderConf = new OrderConfAdmin(call);
     this.cluster = new ClusterAdmin(call);

@@ -108,6 +108,26 @@ export class DelayedAdmin {
     return count;
   }
 
+  /** Counts the messages that wait for one topic, without reading the timer's whole queue. The result may be too low, but is 0 only if none waits. @internal */
+  async countFor(topic: string, address: string, limits: AdminCallLimits): Promise<number> {
+    const countIn = async (ranges: readonly QueueRange[]) => {
+      let count = 0;
+      for (const range of ranges)
+        for await (const { properties } of this.store.read(range, limits))
+          if (properties.get(PropertyName.REAL_TOPIC) === topic) count += 1;
+      return count;
+    };
+    const settings = await this.cluster.settings(address, limits);
+    const inLevels = await countIn(await this.levelRanges(address, settings, limits));
+    if (!hasTimer(settings)) return inLevels;
+    // The timer counts a message only when it has read it from its queue.
+    const queues = await this.store.ranges(address, TIMER_TOPIC, limits);
+    const behind = Number((await this.cluster.runtimeInfo(address, limits)).get('timerOffsetBehind') ?? 0);
+    const unread = await countIn(queues.map((range) => ({ ...range, from: Math.max(range.from, range.to - behind) })));
+    const counted = (await this.timerCounts(address, limits))?.find((row) => row.topic === topic)?.waiting ?? 0;
+    return inLevels + Math.max(unread, counted);
+  }
+
   private async scanRanges(
     address: string,
     settings: Settings,

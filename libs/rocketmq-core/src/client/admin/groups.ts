@@ -39,6 +39,7 @@ import { progressGroupOf } from '../reserved-names.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
 import { REPEAT } from './broker-scope.js';
 import { unlessCallRefused, unlessRefusedWith } from './cluster-result.js';
+import type { DeletionGuard } from './deletion-guard.js';
 import { everyPage } from './pages.js';
 import { backlogOf, queueLags } from './queue-lags.js';
 import { committedProgress } from './queue-progress.js';
@@ -50,6 +51,8 @@ export interface GroupProgress {
   readonly queue: MessageQueue;
   readonly offsets: OffsetWrapper;
 }
+
+type GroupSettings = Partial<SubscriptionGroupConfig> & Pick<SubscriptionGroupConfig, 'groupName'>;
 
 interface StatsHeader {
   readonly consumerGroup: string;
@@ -64,38 +67,76 @@ export class GroupAdmin {
   constructor(
     private readonly call: AdminCall,
     private readonly topics: TopicAdmin,
+    private readonly guard?: DeletionGuard,
   ) {}
 
   /**
-   * Creates or changes a group on every broker of the target. Settings that are not given have Java's defaults. A change that sets
-   * `consumeEnable` to false fails if a broker is absent, because the group would go on consuming there.
+   * Creates or changes a group on every broker of the target. An existing group keeps the settings that are not given, and a new one has Java's
+   * defaults. A change that sets `consumeEnable` to false fails if a broker is absent, because the group would go on consuming there.
    * @throws InvalidInput, CallRefused, OperationFailed
    */
-  async createOrUpdate(
-    config: Partial<SubscriptionGroupConfig> & Pick<SubscriptionGroupConfig, 'groupName'>,
-    target: AdminTarget = 'all',
-    limits: AdminCallLimits = {},
+  createOrUpdate(config: GroupSettings, target: AdminTarget = 'all', limits: AdminCallLimits = {}): Promise<void> {
+    return this.write(config, target, limits, (address) => this.config(config.groupName, address, limits));
+  }
+
+  /** As `createOrUpdate`, but the settings that are not given get Java's defaults. It needs no permission to read the group. @internal */
+  put(config: GroupSettings, target: AdminTarget, limits: AdminCallLimits = {}): Promise<void> {
+    return this.write(config, target, limits, () => Promise.resolve(undefined));
+  }
+
+  /** A broker replaces the settings of a group as a whole, except for `attributes`, which lists changes. */
+  private async write(
+    config: GroupSettings,
+    target: AdminTarget,
+    limits: AdminCallLimits,
+    currentAt: (address: string) => Promise<SubscriptionGroupConfig | undefined>,
   ): Promise<void> {
     const problem = newGroupProblem(config.groupName);
     if (problem !== undefined) throw new InvalidInput('groupName', problem);
-    const body = encodeSubscriptionGroupConfig({ ...SubscriptionGroupConfig.decode('{}'), ...config });
-    const apply = (address: string) => this.call.broker(address, UpdateAndCreateSubscriptiongroup, {}, { ...limits, body });
+    const named = Object.fromEntries(Object.entries<unknown>(config).filter(([, value]) => value !== undefined));
+    const apply = async (address: string) => {
+      const current = (await currentAt(address)) ?? SubscriptionGroupConfig.decode('{}');
+      const body = encodeSubscriptionGroupConfig({ ...current, attributes: new Map(), ...named });
+      await this.call.broker(address, UpdateAndCreateSubscriptiongroup, {}, { ...limits, body });
+    };
     if (config.consumeEnable === false) await this.call.change(target, limits, apply);
     else await this.call.create(`group ${config.groupName}`, target, limits, apply);
+  }
+
+  /** Checks the topics that `delete` would destroy. @throws InvalidInput if they contain retries or pending dead letters @internal */
+  async assertNothingPending(
+    group: string,
+    addresses: readonly string[],
+    withTopics: boolean,
+    limits: AdminCallLimits = {},
+  ): Promise<void> {
+    const reader = this.call.nameInCluster(group);
+    const doomedAt = async (address: string) =>
+      [...(await this.popRetryTopicsAt(address, group, limits)), ...(withTopics ? [retryTopic(reader), dlqTopic(reader)] : [])].map(
+        (topic) => ({ address, topic, reader }),
+      );
+    await this.guard?.assertNothingPending(`group ${group}`, async () => (await Promise.all(addresses.map(doomedAt))).flat(), limits);
   }
 
   /**
    * Deletes a group.
    * @param options `cleanOffset` also deletes its offsets, and the POP retry topics that the user may delete. `deleteTopics` does that too,
-   * and deletes its retries and dead letters
-   * @throws CallRefused, OperationFailed
+   * and deletes its retry and dead-letter topics. If one of these topics has waiting retries or pending dead letters, the call needs `force`
+   * @throws InvalidInput, CallRefused, OperationFailed
    */
   async delete(
     group: string,
-    options: { readonly cleanOffset?: boolean; readonly deleteTopics?: boolean; readonly target?: AdminTarget } & AdminCallLimits = {},
+    options: {
+      readonly cleanOffset?: boolean;
+      readonly deleteTopics?: boolean;
+      readonly force?: boolean | undefined;
+      readonly target?: AdminTarget;
+    } & AdminCallLimits = {},
   ): Promise<void> {
-    const { deleteTopics: withTopics = false, cleanOffset: withOffsets = withTopics, target = 'all', ...limits } = options;
+    const { deleteTopics: withTopics = false, cleanOffset: withOffsets = withTopics, force = false, target = 'all', ...limits } = options;
     const [deleteTopics, cleanOffset] = [parseSwitch(withTopics), parseSwitch(withOffsets)];
+    if ((deleteTopics || cleanOffset) && !parseSwitch(force))
+      await this.assertNothingPending(group, await this.call.masters(target, limits), deleteTopics, limits);
     await this.call.change(target, limits, async (address) => {
       // Only the offsets name these topics. Without them, a new group of this name would get all old retries again.
       const retryTopics = cleanOffset ? await this.popRetryTopicsAt(address, group, limits).catch(unlessCallRefused) : [];
@@ -211,28 +252,40 @@ export class GroupAdmin {
    * @throws CallRefused, OperationFailed
    */
   async consumeMode(group: string, topic: string, address: string, limits: AdminCallLimits = {}): Promise<MessageRequestMode | undefined> {
+    return (await this.modeEntry(group, topic, address, limits))?.mode;
+  }
+
+  private async modeEntry(group: string, topic: string, address: string, limits: AdminCallLimits) {
     const { body } = await this.call.broker(address, GetAllMessageRequestMode, {}, limits);
     const { messageRequestModeMap: modes } = decodeMessageRequestModeSerializeWrapper(body);
-    return modes.get(this.call.nameInCluster(topic))?.get(this.call.nameInCluster(group))?.mode;
+    return modes.get(this.call.nameInCluster(topic))?.get(this.call.nameInCluster(group));
   }
 
   /**
    * Tells the Java consumers of a group that have `clientRebalance=false` to pull or to pop a topic. As Java: mqadmin setConsumeMode.
    * @param options `target` defaults to the brokers of the topic, which must agree: a consumer asks any one of them. With a `popShareQueueNum`
    * above 0, Apache's broker gives each member its own queues and those of so many other members; ours lets every member pop all queues.
+   * If that number is omitted, it stays as it is.
    * @throws InvalidInput, CallRefused, OperationFailed
    */
   async setConsumeMode(
     group: string,
     topic: string,
     mode: MessageRequestMode,
-    { target, popShareQueueNum, ...limits }: AdminCallLimits & { readonly target?: AdminTarget; readonly popShareQueueNum?: number } = {},
+    {
+      target,
+      popShareQueueNum,
+      ...limits
+    }: AdminCallLimits & { readonly target?: AdminTarget; readonly popShareQueueNum?: number | undefined } = {},
   ): Promise<void> {
     if (!messageRequestModes.includes(mode)) throw new InvalidInput('mode', `mode is ${JSON.stringify(mode)}, but must be PULL or POP`);
     const names = { consumerGroup: this.call.nameInCluster(group), topic: this.call.nameInCluster(topic) };
-    const shared = ranged('popShareQueueNum', popShareQueueNum, 0, [0, 65_535]);
-    const body = encodeSetMessageRequestModeRequestBody({ ...names, mode, popShareQueueNum: shared });
-    const apply = (address: string) => this.call.broker(address, SetMessageRequestMode, {}, { ...limits, body });
+    const given = popShareQueueNum === undefined ? undefined : ranged('popShareQueueNum', popShareQueueNum, 0, [0, 65_535]);
+    const apply = async (address: string) => {
+      const shared = given ?? (await this.modeEntry(group, topic, address, limits))?.popShareQueueNum ?? 0;
+      const body = encodeSetMessageRequestModeRequestBody({ ...names, mode, popShareQueueNum: shared });
+      await this.call.broker(address, SetMessageRequestMode, {}, { ...limits, body });
+    };
     const ofTopic = target === undefined ? await this.call.scope({ topic }, limits) : undefined;
     // For a topic without a route, the first broker names the cause.
     await (ofTopic?.isEmpty === false ? ofTopic.change(apply, REPEAT) : this.call.change(target ?? 'all', limits, apply));
@@ -357,7 +410,7 @@ export class GroupAdmin {
   private async deleteTopicAt(address: string, topic: string, limits: AdminCallLimits): Promise<void> {
     const others = (await this.topics.brokersOf(topic, limits)).filter((other) => other !== address);
     const configs = await Promise.all(others.map((other) => this.topics.config(topic, other, limits)));
-    if (configs.every((config) => config === undefined)) await this.topics.delete(topic, { address }, limits);
+    if (configs.every((config) => config === undefined)) await this.topics.delete(topic, { address }, { ...limits, force: true });
     else await this.call.broker(address, DeleteTopicInBroker, { topic }, limits);
   }
 

@@ -17,7 +17,7 @@ import type { ReceivedMessage } from '../message-types.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import type { BrokerAddress } from './cluster-result.js';
 import type { ClusterAdmin } from './cluster.js';
-import type { MessagePage, ScanRange } from './message-scan.js';
+import { type MessagePage, MessageScan, type ScanRange } from './message-scan.js';
 import type { QueueRange, StoreReader } from './store-reader.js';
 import { destinationOf, scanWaiting, type WaitingOptions } from './waiting-scan.js';
 
@@ -35,6 +35,8 @@ export interface OpenTransaction {
 
 /** Most ended transactions of one broker that a call holds in memory. */
 const ENDED_MAX = 1_000_000;
+/** The largest page of a scan. */
+const COUNTED_MAX = 1024;
 
 /** Manages open transactions. */
 export class TransactionAdmin {
@@ -90,6 +92,21 @@ export class TransactionAdmin {
     const id = parseOffsetMessageId(offsetMessageId);
     if (id === undefined) throw new InvalidInput('offsetMessageId', `${JSON.stringify(offsetMessageId)} is not the id of a stored message`);
     await this.call.broker(address ?? formatHost(id.host), ResumeCheckHalfMessage, { topic, msgId: offsetMessageId }, limits);
+  }
+
+  /** Counts the open transactions of one topic on one broker. @internal */
+  async countFor(topic: string, address: string, limits: AdminCallLimits): Promise<number> {
+    const [halves] = await this.store.ranges(address, TRANS_HALF_TOPIC, limits);
+    if (halves === undefined || halves.from >= halves.to) return 0;
+    const ofTopic = (range: ScanRange<OpenTransaction>): ScanRange<OpenTransaction> => ({
+      ...range,
+      select: (half) => (destinationOf(half) === topic ? range.select(half) : undefined),
+    });
+    const ranges = await this.openRanges({ address, brokerName: halves.queue.brokerName }, limits);
+    const scan = new MessageScan<OpenTransaction>(this.store, { ...limits, limit: COUNTED_MAX, scanMax: ENDED_MAX });
+    const { items, failures } = await scan.run({ items: ranges.map(ofTopic), failures: [] });
+    if (failures[0] !== undefined) throw failures[0].error;
+    return items.length;
   }
 
   /** A half message is open when the broker's check has not passed it and no op message names it. See docs/formats/transactions.md. */

@@ -255,7 +255,7 @@ async function goOnInTheNextTopic(world: ScenarioWorld): Promise<void> {
   const consuming = await to.consume({ group, topic });
   await from.send({ topic, prefix: 'old', count: 5 });
   await untilKeys(consuming, keysOfSend('old', 5));
-  await admin.topics.delete(topic);
+  await admin.topics.delete(topic, 'all', { force: true });
   await admin.topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 });
   await from.send({ topic, prefix: 'new', count: 8 });
   await untilKeys(consuming, keysOfSend('new', 8));

@@ -48,14 +48,15 @@ export function Unblock({ problem: { group, messageId, offsetMessageId, key } }:
 
 export function DeleteGroup({ group, lag, members }: GroupDetail) {
   const { t, format } = useI18n();
-  const remove = async () => {
-    await call('DELETE group', { group });
+  const remove = async ({ force }: { force?: boolean }) => {
+    await call('DELETE group', { group, force });
     navigate(href('groups'));
   };
   return (
     <DeleteDialog
       needs={{ action: 'deleteGroup', group }}
       name={group}
+      canForce
       loss={t.groups.loss(format.number(lag), members.length)}
       run={remove}
     />

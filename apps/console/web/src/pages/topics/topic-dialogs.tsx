@@ -112,8 +112,8 @@ export function EditTopic({ detail, broker }: { detail: TopicDetail; broker?: To
 
 export function DeleteTopic({ topic, messages, groups, problems }: TopicDetail) {
   const { t, format } = useI18n();
-  const remove = async () => {
-    await call('DELETE topic', { topic });
+  const remove = async ({ force }: { force?: boolean }) => {
+    await call('DELETE topic', { topic, force });
     navigate(href('topics'));
   };
   const count = problems.length > 0 ? t.common.unknown : format.number(messages);
@@ -121,6 +121,7 @@ export function DeleteTopic({ topic, messages, groups, problems }: TopicDetail) 
     <DeleteDialog
       needs={{ action: 'deleteTopic', topic }}
       name={topic}
+      canForce
       loss={t.topics.loss(count, groups.join(', ') || t.common.none)}
       run={remove}
     />

@@ -110,7 +110,7 @@ export class BrokerImport {
       nameOf: ({ groupName }) => groupName,
       isSame: (group, current) => isDeepStrictEqual({ ...group, subscriptionDataSet: undefined }, current),
       put: (group, current) =>
-        admin.createOrUpdate({ ...group, attributes: attributeChanges(group.attributes, current?.attributes) }, target, options),
+        admin.put({ ...group, attributes: attributeChanges(group.attributes, current?.attributes) }, target, options),
     });
     await run.apply(target.brokerName, {
       table: 'forbiddenReads',

@@ -157,7 +157,7 @@ async function inTopics(tools: BrokerTools, { address }: BrokerAddress, options:
 }
 
 /** Apache's lag includes messages that have expired, so the stored ones limit it. */
-async function lagIn(
+export async function lagIn(
   { call, groups }: BrokerTools,
   group: string,
   ranges: readonly [QueueRange, ...QueueRange[]],

@@ -1,0 +1,133 @@
+import type { ClientInstance, Producer, PushConsumerOptions } from 'rocketmq-core/client';
+import { eventually } from 'rocketmq-core/internal/testing';
+import { Cluster } from '../../../../libs/rocketmq-core/test/client/cluster.js';
+import { runLine } from './terminal.js';
+
+const topic = 'orders';
+const group = 'billing';
+
+let cluster: Cluster;
+let client: ClientInstance;
+let producer: Producer;
+const run = (line: string) => runLine(line, { env: { NAMESRV_ADDR: cluster.namesrvAddr } });
+const succeeds = async (line: string) => expect(await run(line)).toMatchObject({ code: 0 });
+const refusal = (text: string) => ({ code: 2, stderr: expect.stringMatching(new RegExp(`${text}.*--force`)) });
+const onBoth = <T>(read: (address: string) => Promise<T>) => Promise.all(['a', 'b'].map((name) => read(cluster.broker(name).address)));
+const exists = async (name: string) => (await client.admin().topics.route(name)) !== undefined;
+
+/** Runs the group until it has received this many messages. */
+async function consume(count: number, outcome: PushConsumerOptions['onMessage'] = () => undefined): Promise<void> {
+  let received = 0;
+  const onMessage: PushConsumerOptions['onMessage'] = (...args) => ((received += 1), outcome(...args));
+  const consumer = client.pushConsumer({ group, subscriptions: new Map([[topic, '*']]), onMessage });
+  await consumer.start();
+  await eventually(() => received >= count);
+  await consumer.shutdown();
+}
+
+beforeEach(async () => {
+  cluster = await Cluster.start(['a', 'b'], { transactionOpBatchInterval: 10 });
+  client = await cluster.client();
+  await client.admin().topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 });
+  producer = client.producer({ group: 'shop' });
+  await producer.start();
+});
+afterEach(() => cluster.stop());
+
+describe('a change keeps what it does not name', () => {
+  it('in a group, separately on each broker', async () => {
+    await succeeds(`updateSubGroup -g ${group} -o true -d true --attributes +priority.factor=50`);
+    await succeeds(`updateSubGroup -g ${group} -s false --brokerName b`);
+    await succeeds(`updateSubGroup -g ${group} -r 20`);
+    await client.admin().groups.createOrUpdate({ groupName: group, retryQueueNums: 2 });
+    const attributes = new Map([['priority.factor', '50']]);
+    const kept = { consumeMessageOrderly: true, consumeBroadcastEnable: true, retryMaxTimes: 20, retryQueueNums: 2, attributes };
+    expect(await onBoth((address) => client.admin().groups.config(group, address))).toMatchObject([
+      { ...kept, consumeEnable: true },
+      { ...kept, consumeEnable: false },
+    ]);
+  });
+
+  it('in a topic, separately on each broker', async () => {
+    await succeeds(`updateTopic -t ${topic} -w 2 -o true`);
+    await succeeds(`updateTopic -t ${topic} -w 3 --brokerName b`);
+    await succeeds(`updateTopic -t ${topic} -p 4`);
+    await succeeds(`updateTopic -t ${topic} -a +message.type=FIFO`);
+    await client.admin().topics.createOrUpdate({ topic });
+    expect(await onBoth((address) => client.admin().topics.config(topic, address))).toMatchObject([
+      { readQueueNums: 2, writeQueueNums: 2, perm: 4, order: true },
+      { readQueueNums: 3, writeQueueNums: 3, perm: 4, order: true },
+    ]);
+    expect([...((await client.admin().orderConf.get(topic)) ?? [])].join(';')).toBe('a,2;b,3');
+  });
+
+  it('in a consume mode', async () => {
+    await succeeds(`updateSubGroup -g ${group}`);
+    await succeeds(`setConsumeMode -g ${group} -t ${topic} -m POP -q 3`);
+    await succeeds(`setConsumeMode -g ${group} -t ${topic} -m PULL`);
+    const { brokers } = await client.admin().metadata.export();
+    expect(brokers[0]?.consumeModes).toMatchObject([{ mode: 'PULL', popShareQueueNum: 3 }]);
+  });
+});
+
+describe('deleteSubGroup', () => {
+  it('refuses while dead letters are pending, and deletes the group when they are dismissed', async () => {
+    for (const body of ['1', '2']) await producer.send({ topic, body });
+    await consume(2, () => ({ deadLetter: true }));
+    expect(await run(`deleteSubGroup -g ${group}`)).toMatchObject(refusal('2 pending dead letters'));
+    await expect(client.admin().groups.delete(group, { deleteTopics: true })).rejects.toMatchObject({ field: 'force' });
+    expect(await run(`deleteTopic -t %DLQ%${group}`)).toMatchObject(refusal('2 pending dead letters'));
+    expect(await onBoth((address) => client.admin().groups.config(group, address))).not.toContain(undefined);
+    await client.deadLetters().dismiss(group);
+    await succeeds(`deleteSubGroup -g ${group}`);
+    expect(await exists(`%DLQ%${group}`)).toBe(false);
+  });
+
+  it('refuses while a retry waits, unless it is forced', async () => {
+    await producer.send({ topic, body: '1' });
+    await consume(1, () => Promise.reject(new Error('the database is down')));
+    expect(await run(`deleteSubGroup -g ${group}`)).toMatchObject(refusal('1 waiting retry'));
+    await succeeds(`deleteSubGroup -g ${group} --force`);
+    expect(await exists(`%RETRY%${group}`)).toBe(false);
+  });
+
+  it('deletes an abandoned group, whose backlog then no longer protects the topic', async () => {
+    await producer.send({ topic, body: '1' });
+    await consume(1);
+    for (const body of ['2', '3']) await producer.send({ topic, body });
+    expect(await run(`deleteTopic -t ${topic}`)).toMatchObject(refusal(`2 messages that group ${group} has not consumed`));
+    await succeeds(`deleteSubGroup -g ${group}`);
+    await succeeds(`deleteTopic -t ${topic}`);
+  });
+});
+
+describe('deleteTopic', () => {
+  it('deletes a topic whose messages are consumed', async () => {
+    await producer.send({ topic, body: '1' });
+    await consume(1);
+    await succeeds(`deleteTopic -t ${topic}`);
+    expect(await exists(topic)).toBe(false);
+  });
+
+  it('deletes a topic that only a broadcasting group reads', async () => {
+    await producer.send({ topic, body: '1' });
+    const subscriptions = new Map([[topic, '*']]);
+    await client.pushConsumer({ group, subscriptions, messageModel: 'BROADCASTING', onMessage: () => undefined }).start();
+    await succeeds(`deleteTopic -t ${topic}`);
+  });
+
+  it('refuses while delayed messages and transactions wait for this topic, unless it is forced', async () => {
+    await succeeds('updateTopic -t other');
+    await producer.send({ topic, body: 'level', delayTimeLevel: 18 });
+    await producer.send({ topic, body: 'timer', delaySec: 3600 });
+    const listeners = { default: { executeLocalTransaction: () => 'unknown' as const, checkLocalTransaction: () => 'unknown' as const } };
+    const transactions = client.transactionProducer({ group: 'payments', listeners });
+    await transactions.start();
+    await transactions.sendInTransaction({ topic, body: 'half' }, undefined);
+    expect(await run(`deleteTopic -t ${topic}`)).toMatchObject(refusal('1 undecided transaction'));
+    await expect(client.admin().topics.delete(topic)).rejects.toThrow('2 delayed messages');
+    await succeeds('deleteTopic -t other');
+    await succeeds(`deleteTopic -t ${topic} --force`);
+    expect(await exists(topic)).toBe(false);
+  });
+});
