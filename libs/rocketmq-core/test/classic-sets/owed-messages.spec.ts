@@ -170,6 +170,16 @@ describe('retention of messages that the broker owes', () => {
     await deletesFirstFile(master);
   });
 
+  it('promotes a slave that has joined after the timer delivered its last message and was switched off', async () => {
+    await send('a', { TIMER_DELAY_SEC: '60' });
+    set.clock.aheadMs = 61_000;
+    await delivers(master, 'a');
+    await master.runAs('ASYNC_MASTER', { timerWheelEnable: false });
+    const slave = await set.addSlave(master, { timerWheelEnable: false });
+    await master.stop();
+    await delivers(await slave.runAs('ASYNC_MASTER', { timerWheelEnable: false, brokerId: 0 }), 'a');
+  });
+
   describe('on a full disk', () => {
     it('refuses sends, but delivers and replicates what it owes, which makes room', async () => {
       const slave = await set.addSlave(master);

@@ -160,6 +160,19 @@ describe('the backlog of a stopped group', () => {
     await deletesBefore(end, slave);
   });
 
+  it('stays while only the readers of its other topics have started', async () => {
+    await start({ fileReservedTime: 1 });
+    await stopWithBacklog();
+    set.clock.aheadMs = 2 * HOUR_MS;
+    await master.runAs('ASYNC_MASTER');
+    await connect();
+    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([backlog]));
+    const { consumer } = await listen('billing', 'Traffic');
+    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([]));
+    await consumer.shutdown();
+    await consume('billing', 'orders', range(3, 1));
+  });
+
   it('includes a dead letter that was resent to it', async () => {
     await start();
     await failOrders(['0']);
@@ -331,6 +344,27 @@ describe('pending dead letters', () => {
     expect(logged(master, 'the disk has no room')).not.toEqual([]);
     set.files.usedShare = 0;
     expect((await pendingBodies()).toSorted()).toEqual(range(41).toSorted());
+  });
+
+  it('reach a stopped listener whose backlog the disk had no room for', async () => {
+    await start();
+    await failOrders(['0']);
+    await consume('alerts', LETTERS, ['0']);
+    await failOrders(['1']);
+    set.files.usedShare = 0.86;
+    await expireAll();
+    await consume('alerts', LETTERS, ['1']);
+  });
+
+  it('hold no file of a slave after its master has deleted them', async () => {
+    await start();
+    await master.runAs('ASYNC_MASTER', { keepUnconsumedMessages: false });
+    await connect();
+    const slave = await set.addSlave(master);
+    await failOrders(['0']);
+    const end = await fill();
+    await expireUntil(slave, () => expect(logged(slave, 'an expired commit log file')).toHaveLength(1));
+    for (const member of [master, slave]) await deletesBefore(end, member);
   });
 
   it('expire like other messages with keepUnconsumedMessages=false', async () => {

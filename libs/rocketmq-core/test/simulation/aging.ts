@@ -8,6 +8,8 @@ import type { QuietLoad } from './quiet-load.js';
 export const agingConfig = {
   ...deferringConfig,
   updateBrokerConfigEnable: true,
+  // The queue of dead letters has to fall quiet too.
+  keepUnconsumedMessages: false,
   deleteWhen: '',
   cleanResourceInterval: 500,
   flushConsumeQueueThoroughInterval: 1000,

@@ -17,6 +17,8 @@ type GroupTraits = Pick<ConsumerData, 'consumeType' | 'messageModel' | 'consumeF
 /** A consumer group with at least one connection. As Java: ConsumerGroupInfo. */
 export interface ConsumerGroup extends GroupTraits {
   readonly name: string;
+  /** The monotonic time since which it has had members. */
+  readonly sinceMs: number;
   readonly members: ReadonlyMap<number, Member>;
   /** By connection. The members differ while a deployment changes between pulling and popping. */
   readonly consumeTypes: ReadonlyMap<number, ConsumerData['consumeType']>;
@@ -78,7 +80,7 @@ export class ConsumerTable {
 
   /** @returns whether a member joined, or a topic was added or removed */
   register({ member, data, keepSubscriptions = false }: ConsumerRegistration): boolean {
-    const group = this.groups.get(data.groupName) ?? this.newGroup(data);
+    const group = this.groups.get(data.groupName) ?? this.newGroup(data, member.lastHeartbeatMs);
     group.consumeType = data.consumeType;
     group.messageModel = data.messageModel;
     group.consumeFromWhere = data.consumeFromWhere;
@@ -233,10 +235,11 @@ export class ConsumerTable {
     });
   }
 
-  private newGroup(data: ConsumerData): Group {
+  private newGroup(data: ConsumerData, sinceMs: number): Group {
     const { groupName: name, consumeType, messageModel, consumeFromWhere } = data;
     const group: Group = {
       name,
+      sinceMs,
       consumeType,
       messageModel,
       consumeFromWhere,

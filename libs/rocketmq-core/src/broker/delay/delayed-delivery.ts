@@ -15,6 +15,7 @@ import { TopicCountTable, type TopicCounts } from '../tables/topic-count-table.j
 import { LevelLoop } from './level-loop.js';
 import { levelOfQueue, levelRedirect, queueOfLevel } from './level-redirect.js';
 import { LevelTable, levelFile, levelFileText, type LevelSnapshot } from './level-table.js';
+import { outMsOfMessage } from './timer-entry.js';
 import { TimerLoop } from './timer-loop.js';
 import { hasPendingTimer } from './timer-recalls.js';
 import { congestion, tickBefore, timerRedirect } from './timer-redirect.js';
@@ -248,17 +249,28 @@ export class DelayedDelivery implements SystemReader {
   async refuseStrandedTimers(): Promise<void> {
     const { store, reader } = this.options;
     if (this.timer !== undefined || store.maxQueueOffset(TIMER_TOPIC, 0) === store.minQueueOffset(TIMER_TOPIC, 0)) return;
-    const timer = this.newTimer();
-    try {
-      timer.open(store.completeBeforeMs);
-      if (!(await hasPendingTimer(() => timer.owed(new OwedScan(reader, Infinity, new AbortController().signal))))) return;
-    } finally {
-      await timer.stop();
-    }
+    if (!(await this.hasPendingTimer(new OwedScan(reader, Infinity, new AbortController().signal)))) return;
     throw new OperationFailed(
       'refused',
       'timer messages are pending, and timerWheelEnable=false would never deliver them: keep timerWheelEnable=true until they have been delivered or recalled',
     );
+  }
+
+  private async hasPendingTimer(scan: OwedScan): Promise<boolean> {
+    const { store, files, root, clock } = this.options;
+    // A replica that joined its set while the timer was off does not know what the timer had delivered.
+    if (!files.existsSync(`${root}/config/timercheck`))
+      return hasPendingTimer(async function* () {
+        for await (const message of scan.messagesFrom({ topic: TIMER_TOPIC, queueId: 0, queueOffset: 0 }))
+          if (outMsOfMessage(message) > clock.now()) yield message;
+      });
+    const timer = this.newTimer();
+    try {
+      timer.open(store.completeBeforeMs);
+      return await hasPendingTimer(() => timer.owed(scan));
+    } finally {
+      await timer.stop();
+    }
   }
 
   async reconcile(): Promise<void> {

@@ -1,5 +1,6 @@
 import {
   COPIED_FORWARD,
+  DLQ_PREFIX,
   isCopiedForwardTopic,
   isPopRetryOfOtherGroup,
   isPredefinedGroup,
@@ -7,7 +8,7 @@ import {
   parseForwardCopy,
   PropertyName,
   propertyOf,
-  REDRIVE_SUFFIX,
+  progressGroupOf,
   RETRY_PREFIX,
   type SubscriptionData,
 } from '../../protocol/index.js';
@@ -65,7 +66,7 @@ export function withoutForwardCopies(
   log: { readonly minPhysicalOffset: number },
 ): MessageFilter {
   // Tools read by offset, and know the states of the records.
-  if (!isCopiedForwardTopic(topic) || isPredefinedGroup(group) || group.endsWith(REDRIVE_SUFFIX)) return filter;
+  if (!isCopiedForwardTopic(topic) || isPredefinedGroup(group) || group === progressGroupOf(topic.slice(DLQ_PREFIX.length))) return filter;
   const isRepeat = (text: string) => {
     const copy = parseForwardCopy(propertyOf(text, COPIED_FORWARD));
     return copy !== undefined && (copy.sourceOffset >= log.minPhysicalOffset || copy.readers.includes(group));

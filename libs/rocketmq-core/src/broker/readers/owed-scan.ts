@@ -43,7 +43,7 @@ export class OwedScan {
   constructor(
     private readonly reader: Pick<QueueReader, 'read'>,
     readonly physicalEnd: number,
-    private readonly signal: AbortSignal,
+    readonly signal: AbortSignal,
   ) {}
 
   /** For records that lie anywhere in the log, and name owed messages. */

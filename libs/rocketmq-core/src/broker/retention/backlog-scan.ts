@@ -8,12 +8,12 @@ import {
   type Span,
   TRANS_CHECK_MAX_TIME_TOPIC,
 } from '../../protocol/index.js';
-import { forEachInSlices, type TurnClock } from '../../runtime/index.js';
+import { forEachInSlices, type Clock } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { OffsetTable, QueuePosition } from '../offsets/offset-table.js';
 import { keyOf } from '../offsets/queue-position.js';
-import { countsAsLag, type LagTables } from '../stats/group-lags.js';
+import type { LagTables } from '../stats/group-lags.js';
 
 /** Messages of a topic that a group has not consumed. The count includes those that the group's filter excludes. */
 export interface Backlog {
@@ -26,8 +26,13 @@ export interface BacklogParts extends LagTables {
   readonly store: Pick<MessageStore, 'maxQueueOffset' | 'offsetsBefore'>;
   readonly offsets: Pick<OffsetTable, 'pairs' | 'ofTopic' | 'query' | 'popRows'>;
   readonly consumers: Pick<ConsumerTable, 'hasUnsubscribed' | 'find'>;
-  readonly clock: TurnClock;
+  readonly config: { readonly fileReservedTime: number };
+  readonly clock: Pick<Clock, 'monotonic' | 'nextTurn'>;
 }
+
+const HOUR_MS = 3_600_000;
+/** Six hours of the default retention time. */
+const STARTING_SHARE = 1 / 12;
 
 /** Whether the offsets of the group in this topic are those of consumers, and not the progress of the broker or of a tool. */
 export const isConsumption = (group: string, topic: string): boolean =>
@@ -36,9 +41,15 @@ export const isConsumption = (group: string, topic: string): boolean =>
   !(isDlqTopic(topic) && group.endsWith(REDRIVE_SUFFIX)) &&
   (!isSystemTopic(topic) || topic === TRANS_CHECK_MAX_TIME_TOPIC);
 
-/** A broadcasting group may still have the offsets from a time when it did not broadcast. */
-export const waitsFor = (group: string, topic: string, parts: Pick<BacklogParts, 'topics' | 'groups' | 'consumers'>): boolean =>
-  countsAsLag(group, topic, parts) && parts.consumers.find(group)?.messageModel !== 'BROADCASTING';
+/** Whether the running members of a group leave its offsets in a topic where they are. A broadcasting group may have had offsets before. */
+export const isUnread = (group: string, topic: string, { consumers }: Pick<BacklogParts, 'consumers'>): boolean =>
+  consumers.hasUnsubscribed(group, topic) || consumers.find(group)?.messageModel === 'BROADCASTING';
+
+/** The members of a group may read different topics, and start one after the other. So a group has to run for a while before it has dropped one. */
+export function hasDropped(group: string, topic: string, parts: Pick<BacklogParts, 'consumers' | 'clock' | 'config'>): boolean {
+  const runningMs = parts.clock.monotonic() - (parts.consumers.find(group)?.sinceMs ?? Infinity);
+  return runningMs >= parts.config.fileReservedTime * HOUR_MS * STARTING_SHARE && isUnread(group, topic, parts);
+}
 
 interface LaggingQueue {
   readonly topic: string;
@@ -66,10 +77,10 @@ export async function backlogsBefore(physicalEnd: number, parts: BacklogParts): 
 
 /** As in the lag, a queue in which the group has no offset counts from its start. */
 async function laggingQueues(parts: BacklogParts): Promise<Iterable<LaggingQueue>> {
-  const { offsets, store, topics } = parts;
+  const { offsets, store, topics, groups } = parts;
   const queues = new Map<string, LaggingQueue>();
   const add = (group: string, topic: string) => {
-    const queueCount = waitsFor(group, topic, parts) ? (topics.find(topic)?.readQueueNums ?? 0) : 0;
+    const queueCount = groups.find(group) !== undefined && !hasDropped(group, topic, parts) ? (topics.find(topic)?.readQueueNums ?? 0) : 0;
     const committed = offsets.ofTopic(group, topic);
     for (let queueId = 0; queueId < queueCount; queueId += 1) {
       const queueOffset = committed?.get(queueId) ?? 0;

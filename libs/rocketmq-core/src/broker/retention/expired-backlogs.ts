@@ -4,7 +4,7 @@ import type { MessageStore } from '../../store/index.js';
 import type { OffsetTable } from '../offsets/offset-table.js';
 import { keyOf } from '../offsets/queue-position.js';
 import { TableSaver } from '../tables/table-saver.js';
-import { type Backlog, type BacklogParts, waitsFor } from './backlog-scan.js';
+import { type Backlog, type BacklogParts, isUnread } from './backlog-scan.js';
 
 /** A backlog that retention has deleted. */
 export interface ExpiredBacklog extends Backlog {
@@ -107,6 +107,6 @@ export class ExpiredBacklogs {
   private isAbsent({ group, topic }: Backlog): boolean {
     const { offsets, store } = this.options;
     const committed = [...(offsets.ofTopic(group, topic) ?? [])];
-    return waitsFor(group, topic, this.options) && committed.some(([queueId, offset]) => offset < store.minQueueOffset(topic, queueId));
+    return !isUnread(group, topic, this.options) && committed.some(([queueId, offset]) => offset < store.minQueueOffset(topic, queueId));
   }
 }

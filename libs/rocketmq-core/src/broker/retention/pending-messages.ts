@@ -22,6 +22,8 @@ export interface PendingMessagesOptions extends LetterParts {
   readonly offsets: LetterParts['offsets'] & Pick<OffsetTable, 'groupsOf'>;
   readonly reader: QueueReader;
   readonly gate: LetterGate;
+  /** For a slave: the first offset of a queue at its master. 0 for a master, and while the master does not answer. */
+  readonly masterStartOf: (queue: Pick<Expiring, 'topic' | 'queueId'>, signal: AbortSignal) => Promise<number>;
   readonly logger: Logger;
 }
 
@@ -33,29 +35,47 @@ interface Expiring {
 }
 
 const ENTRIES_MAX = 4096;
+/** A failed attempt leaves its copies in the log, so the pause before the next one doubles. */
+const PAUSE_MIN_MS = 10_000;
+const PAUSE_MAX_MS = 6 * 3_600_000;
+
+const keyOf = ({ topic, queueId }: Expiring): string => `${queueId} ${topic}`;
 
 /** Keeps the pending dead letters and the abandoned transactions. A master copies them forward, and every replica keeps them until it has the copies. */
 export class PendingMessages implements MessageHolder {
   /** By queue: the size of its last copies. */
   private readonly copiedSizes = new Map<string, number>();
+  private readonly failures = new Map<string, { readonly pauseMs: number; readonly untilMs: number }>();
 
   constructor(private readonly options: PendingMessagesOptions) {}
 
   async *owed(scan: OwedScan): AsyncGenerator<MessageExt> {
     if (!this.options.config.keepUnconsumedMessages) return;
-    for (const expiring of await this.expiringQueues(scan)) yield* this.pendingIn(await this.read(expiring, scan), expiring.offsets, scan);
+    for (const expiring of await this.expiringQueues(scan)) {
+      let masterStart: number | undefined;
+      for await (const message of this.pendingIn(await this.read(expiring, scan), expiring.offsets, scan)) {
+        // No copy will come for a message that the master no longer has, and nobody could dismiss it.
+        masterStart ??= await this.options.masterStartOf(expiring, scan.signal);
+        if (message.queueOffset >= masterStart) yield message;
+      }
+    }
   }
 
   /** Only for a master. A failure concerns only its own queue. @returns false if a queue has to be tried again */
   async copyForward({ physicalEnd, isUrgent, signal }: ExpiringLog): Promise<boolean> {
-    const { reader, logger } = this.options;
+    const { reader, logger, clock } = this.options;
     const scan = new OwedScan(reader, physicalEnd, signal);
     let isDone = true;
     for (const expiring of await this.expiringQueues(scan)) {
+      const key = keyOf(expiring);
+      const { pauseMs = 0, untilMs = -Infinity } = this.failures.get(key) ?? {};
       try {
-        isDone = (await this.copyQueue(expiring, scan, isUrgent)) && isDone;
+        if (clock.monotonic() >= untilMs && (await this.copyQueue(expiring, scan, isUrgent))) this.failures.delete(key);
+        else isDone = false;
       } catch (error) {
         scan.assertActive();
+        const nextMs = Math.min(Math.max(2 * pauseMs, PAUSE_MIN_MS), PAUSE_MAX_MS);
+        this.failures.set(key, { pauseMs: nextMs, untilMs: clock.monotonic() + nextMs });
         logger.log('warn', 'failed to copy pending messages to the end of the commit log, so their file is kept', {
           topic: expiring.topic,
           error: messageOf(error),
@@ -101,14 +121,15 @@ export class PendingMessages implements MessageHolder {
     const size = await this.sizeOf(queue, all);
     if (this.isFutile(oldest, size) || store.replicaProblem !== undefined) return false;
     // Without room for all of them, copying one file's worth at a time costs their order, but neither a message nor a send.
-    const isWhole = store.hasRoomFor(size) || size <= store.segmentSize;
+    const isWhole = store.hasRoomFor(size) || (isUrgent && size <= store.segmentSize);
     if (!isWhole && !isUrgent) return false;
     if ((await queue.ledger?.begin()) === false) return false;
     try {
       const spans = isWhole ? all : queue.candidatesIn(expiring.offsets);
-      const readers = offsets.groupsOf(topic).filter((group) => isConsumption(group, topic));
+      const groups = offsets.groupsOf(topic).filter((group) => isConsumption(group, topic));
+      const readers = new Map(groups.map((group) => [group, offsets.query({ group, topic, queueId })]));
       const count = await new QueueCopy({ ...this.options, queue, spans, isWhole, readers, scan }).run();
-      this.copiedSizes.set(`${queueId} ${topic}`, size);
+      this.copiedSizes.set(keyOf(expiring), size);
       if (isWhole) logger.log('info', 'copied pending messages to the end of the commit log', { topic, count });
       else
         logger.log('warn', 'the disk has no room for a copy of all pending messages, so the oldest ones now follow the others', {

@@ -1,5 +1,13 @@
 import { OperationFailed } from '../../base/index.js';
-import { COPIED_FORWARD, firstRecordOf, lengthOf, type MessageExt, printForwardCopy, type Span } from '../../protocol/index.js';
+import {
+  COPIED_FORWARD,
+  firstRecordOf,
+  lengthOf,
+  type MessageExt,
+  parseForwardCopy,
+  printForwardCopy,
+  type Span,
+} from '../../protocol/index.js';
 import { nextTurn, type TurnClock } from '../../runtime/index.js';
 import type { AppendOutcome, MessageDraft, MessageStore } from '../../store/index.js';
 import type { OwedScan } from '../readers/owed-scan.js';
@@ -15,8 +23,8 @@ export interface QueueCopyOptions {
   readonly spans: readonly Span[];
   /** Whether they are all candidates of the queue. Messages that arrive between the copies are then copied too, so that the order stays. */
   readonly isWhole: boolean;
-  /** The groups that consume the queue. */
-  readonly readers: readonly string[];
+  /** The offsets of the groups that consume the queue. */
+  readonly readers: ReadonlyMap<string, number>;
   readonly scan: OwedScan;
   readonly store: Pick<MessageStore, 'appendThen' | 'append' | 'nextQueueOffset' | 'deletedBefore'>;
   readonly topics: Pick<TopicTable, 'find'>;
@@ -119,8 +127,11 @@ export class QueueCopy {
   }
 
   private appendCopy(message: MessageExt): Promise<AppendOutcome> {
-    const { store, readers } = this.options;
+    const { store } = this.options;
     const { topic, queueId, physicalOffset } = message;
+    const earlier = parseForwardCopy(message.properties.get(COPIED_FORWARD))?.readers ?? [];
+    const served = [...this.options.readers].filter(([group, offset]) => offset > message.queueOffset || earlier.includes(group));
+    const readers = served.map(([group]) => group);
     const origin = printForwardCopy({ first: firstRecordOf(message), sourceOffset: physicalOffset, readers });
     const copyWith = (properties: ReadonlyMap<string, string>): MessageDraft =>
       draftOf(message, { topic, queueId, properties, waitForStore: true });

@@ -1,8 +1,8 @@
-import { forEachInSlices } from '../../runtime/index.js';
+import { forEachInSlices, mapInSlices } from '../../runtime/index.js';
 import type { ExpiringLog, ExpiryPolicy } from '../../store/index.js';
 import type { OffsetTable } from '../offsets/offset-table.js';
 import { keyOf } from '../offsets/queue-position.js';
-import { type Backlog, type BacklogParts, backlogsBefore, isConsumption } from './backlog-scan.js';
+import { type Backlog, type BacklogParts, backlogsBefore, hasDropped, isConsumption, isUnread } from './backlog-scan.js';
 import { ExpiredBacklogs, type ExpiredBacklogsOptions, largest, messagesOf } from './expired-backlogs.js';
 import { PendingMessages, type PendingMessagesOptions } from './pending-messages.js';
 
@@ -32,9 +32,13 @@ export class WaitingMessages implements ExpiryPolicy {
   async keeps({ physicalEnd }: ExpiringLog): Promise<boolean> {
     const { clock, logger, isMaster } = this.options;
     const backlogs = await backlogsBefore(physicalEnd, this.options);
+    // Nothing is to be done about a group that is running: its reader of the topic starts soon, or it has dropped the topic.
+    const reported = await mapInSlices(clock, backlogs, (one) => (isUnread(one.group, one.topic, this.options) ? [] : [one])).then((all) =>
+      all.flat(),
+    );
     const logged = this.loggedKeys;
     this.loggedKeys = new Set();
-    await forEachInSlices(clock, backlogs, (backlog) => {
+    await forEachInSlices(clock, reported, (backlog) => {
       const key = keyOf(backlog.topic, backlog.group);
       this.loggedKeys.add(key);
       if (logged.has(key)) return;
@@ -43,7 +47,7 @@ export class WaitingMessages implements ExpiryPolicy {
         'start its consumers before the disk usage reaches diskSpaceCleanForciblyRatio, or delete the group if it is no longer used';
       logger.log(isMaster ? 'warn' : 'info', `${text}: ${remedy}`, { ...backlog });
     });
-    this.keptBacklogs = largest(backlogs);
+    this.keptBacklogs = largest(reported);
     return backlogs.length > 0;
   }
 
@@ -59,9 +63,9 @@ export class WaitingMessages implements ExpiryPolicy {
 
   /** A slave may not know that a running group has dropped a topic, and would keep the file for as long as the group's offset is in it. */
   private async advanceUnsubscribed(physicalEnd: number): Promise<void> {
-    const { offsets, consumers, store, topics, clock } = this.options;
+    const { offsets, store, topics, clock } = this.options;
     await forEachInSlices(clock, offsets.pairs(), ({ group, topic }) => {
-      const isDropped = () => consumers.hasUnsubscribed(group, topic) || consumers.find(group)?.messageModel === 'BROADCASTING';
+      const isDropped = () => hasDropped(group, topic, this.options);
       if (!isConsumption(group, topic) || !isDropped()) return undefined;
       return forEachInSlices(clock, Array(topics.find(topic)?.readQueueNums ?? 0).keys(), async (queueId) => {
         const position = { group, topic, queueId };

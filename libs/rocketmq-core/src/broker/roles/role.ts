@@ -42,6 +42,8 @@ export interface Role {
   registered?(): void;
   /** Master: a promoted slave waits for the name, so a crash would strand whatever that slave has not received. */
   expectSuccessor?(): void;
+  /** Slave: the first offset of a queue at its master; 0 if the master does not answer. */
+  masterStartOf?(queue: { readonly topic: string; readonly queueId: number }, signal: AbortSignal): Promise<number>;
   /** Slave: there may be a new master. */
   findMaster?(): void;
   /** Slave in controller mode: the controller has named another master, or none. */

@@ -1,7 +1,8 @@
-import { decodeHARuntimeInfo, type HARuntimeInfo } from '../../protocol/index.js';
+import { decodeHARuntimeInfo, GetMinOffset, type HARuntimeInfo } from '../../protocol/index.js';
 import { HaFollower } from '../../replication/index.js';
 import type { SlaveLink } from './assignment.js';
 import { MasterLookupLoop } from './master-lookup-loop.js';
+import { callsTo } from './replica-calls.js';
 import { RoleFile } from './role-file.js';
 import type { RoleParts } from './role-parts.js';
 import type { Role, Stage } from './role.js';
@@ -32,6 +33,13 @@ export class SlaveRole implements Role {
       { name: 'replication', start: () => this.startLink(), stop: () => this.link?.stop() },
       { name: 'master lookup', start: () => this.lookup.start(), stop: () => this.lookup.stop() },
     ];
+  }
+
+  async masterStartOf({ topic, queueId }: { readonly topic: string; readonly queueId: number }, signal: AbortSignal): Promise<number> {
+    const { masterAddress } = this.lookup;
+    if (masterAddress === undefined) return 0;
+    const answer = await callsTo(masterAddress, this.parts, signal)(GetMinOffset, { topic, queueId }).catch(() => undefined);
+    return answer?.header.offset ?? 0;
   }
 
   findMaster(): void {

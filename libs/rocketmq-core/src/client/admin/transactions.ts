@@ -165,8 +165,11 @@ async function wasCopied(store: StoreReader, record: AbandonedRecord, limits: Ad
 
 /** False if a copy has replaced the record, or if the transaction was resumed, which appends another half message with its id. */
 export async function isPendingAbandoned(store: StoreReader, record: AbandonedRecord, limits: AdminCallLimits): Promise<boolean> {
-  const halves = await store.withId(record.address, TRANS_HALF_TOPIC, record.messageId, limits);
-  return !halves.some(({ physicalOffset }) => physicalOffset > record.physicalOffset) && !(await wasCopied(store, record, limits));
+  for (const topic of [TRANS_HALF_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC]) {
+    const records = await store.withId(record.address, topic, record.messageId, limits);
+    if (records.some(({ physicalOffset }) => physicalOffset > record.physicalOffset)) return false;
+  }
+  return true;
 }
 
 const transactionOf = (message: ReceivedMessage): OpenTransaction => ({

@@ -15,7 +15,7 @@ export interface ForwardCopy {
   readonly first: FirstRecord;
   /** The physical offset of the record from which this copy was made. */
   readonly sourceOffset: number;
-  /** The groups that read the topic when the copy was made, and so receive an earlier record of the message. */
+  /** The groups that had consumed an earlier record of the message when the copy was made. */
   readonly readers: readonly string[];
 }
 

@@ -1,6 +1,7 @@
 import {
   AUTO_CREATE_TOPIC,
   DLQ_PREFIX,
+  firstRecordOf,
   isDlqTopic,
   lengthOf,
   type MessageExt,
@@ -19,7 +20,7 @@ import type { BrokerTools } from './broker-tools.js';
 import type { BrokerChangeOptions } from './carry-over.js';
 import { pendingLetters } from './remaining-messages.js';
 
-/** Property of a copy: the place and the store time of the original. */
+/** Property of a copy: the broker, the physical offset and the store time of the letter's first record. */
 const MOVED_LETTER = 'movedLetter';
 /** Letters that are dismissed together. */
 const BATCH_SIZE = 256;
@@ -79,7 +80,8 @@ async function copyOnce(
   limits: AdminCallLimits,
 ): Promise<boolean> {
   const { topic, flag, bornTimestamp, reconsumeTimes, body } = letter;
-  const origin = [source.brokerName, letter.queueId, letter.queueOffset, letter.storeTimestamp].join(':');
+  const first = firstRecordOf(letter);
+  const origin = [source.brokerName, first.physicalOffset, first.storeTimestamp].join(':');
   const id = letter.properties.get(PropertyName.UNIQ_KEY);
   const copies = id === undefined ? [] : await store.withId(target.address, topic, id, limits);
   if (copies.some((copy) => copy.properties.get(MOVED_LETTER) === origin)) return false;
