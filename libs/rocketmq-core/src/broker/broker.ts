@@ -34,6 +34,7 @@ import { withStatedCopies } from './config/stated-copies.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
 import { type GatewayHost, gatewayHostOf } from './gateway-host.js';
 import { Parts, type Runtime } from './parts.js';
+import { type Metric, metricsOf } from './figures.js';
 import { closeStoreToOthers } from './private-store.js';
 import { holdLoop } from './pulling/hold-loop.js';
 import { expectedRefusal, type Refusal, Succession, waitingSettings } from './registration/succession.js';
@@ -44,7 +45,6 @@ import type { BrokerRoute, RequestParts } from './requests/serve.js';
 import { brokerRoutes, vipRoutes } from './requests/table.js';
 import type { RoleAssignment } from './roles/assignment.js';
 import type { Stage } from './roles/role.js';
-import type { Metric } from './stats/metrics.js';
 import type { ReplicationStatus } from './stats/replication-status.js';
 import { sampleLoop } from './stats/sample-loop.js';
 import { PersistLoop } from './tables/persist-loop.js';
@@ -203,7 +203,7 @@ export class Broker {
 
   /** @throws OperationFailed `io` when the disk fails while the lag of the groups is read */
   metrics(): Promise<Metric[]> {
-    return this.state === 'running' ? this.changes.drained().then(() => this.parts.metrics()) : this.parts.metrics();
+    return this.state === 'running' ? this.changes.drained().then(() => metricsOf(this.parts)) : metricsOf(this.parts);
   }
 
   /**
@@ -320,7 +320,6 @@ export class Broker {
     return [
       { name: 'store', start: () => store.open(), stop: () => store.close() },
       { name: 'tables', start: () => tables.start(), stop: () => tables.stop() },
-      { name: 'expired backlogs', start: () => parts.waiting.expired.load(), stop: () => undefined },
       { name: 'users', start: () => this.openUsers(), stop: () => undefined },
       { name: 'consumer filters', start: () => parts.filtering.start(), stop: () => parts.filtering.stop() },
       { name: 'queue locks', start: () => parts.savedLocks?.start(), stop: () => parts.savedLocks?.stop() },
@@ -346,7 +345,7 @@ export class Broker {
     return [
       { name: 'consumer group positions', start: () => this.takeOverPositions(), stop: () => undefined },
       ...parts.role.stages(),
-      { name: 'retention', start: () => store.expireIfFull(), stop: () => store.stopRetention() },
+      { name: 'retention', start: () => parts.startRetention(), stop: () => store.stopRetention() },
       { name: 'sampling', start: () => sampling.start(), stop: () => sampling.stop() },
       { name: 'inactive client scan', start: () => silence.start(), stop: () => silence.stop() },
       { name: 'timers', start: () => undefined, stop: () => parts.stopTimers() },

@@ -1,4 +1,5 @@
 import { PropertyName, UniqueIdGenerator } from '../protocol/index.js';
+import { runtimeInfoOf } from './figures.js';
 import type { BrokerConfig } from './config/broker-config.js';
 import type { Parts, Runtime } from './parts.js';
 import { ResetFences } from './pulling/reset-fences.js';
@@ -100,7 +101,7 @@ export function requestPartsOf(parts: Parts): RequestParts {
     topicsPublished: () => unsaved.publish(),
     ...sendingParts(parts),
     ...sendMarks(config, runtime),
-    runtimeInfo: () => parts.runtimeInfo(),
+    runtimeInfo: () => runtimeInfoOf(parts),
     firstMessageInMemory: (topic, queueId) => parts.firstMessageInMemory(topic, queueId),
     groupsSaved: () => savedOrRefused(groupSaver),
     offsetSnapshot: () => withFloorsWithin(tables.offsetSnapshot(), parts.role.slaveLogEnd?.()),

@@ -363,6 +363,7 @@ describe('pending dead letters', () => {
     const slave = await set.addSlave(master);
     await failOrders(['0']);
     const end = await fill();
+    await settled(async () => expect(await slave.bodies(LETTERS)).toEqual(['0']));
     await expireUntil(slave, () => expect(logged(slave, 'an expired commit log file')).toHaveLength(1));
     for (const member of [master, slave]) await deletesBefore(end, member);
   });
@@ -385,7 +386,7 @@ describe('abandoned transactions', () => {
     const { transactions } = client.admin();
     const givenUp = async (pendingOnly = true) => (await transactions.givenUp({ pendingOnly })).items;
     for (const [at, body] of range(3).entries()) {
-      await sender.sendInTransaction({ topic: 'orders', body });
+      await sender.sendInTransaction({ topic: 'orders', body }, undefined);
       await settled(async () => expect(await givenUp()).toHaveLength(at + 1));
     }
     const idsAndTimes = async () => (await givenUp(false)).map(({ transactionId, message }) => [transactionId, message.storeTimestamp]);

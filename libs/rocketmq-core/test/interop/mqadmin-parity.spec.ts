@@ -132,7 +132,7 @@ function normalised(printed: string, { cluster, client }: Side): string[] {
 
 /** Limits that a Java broker has elsewhere, or not at all; see docs/reference/compat.md. */
 const settingsOfOursAlone =
-  /^(allowAnonymous|diskSpaceAmpleSize|unlockQueuesOnDisconnect|scrubBytesPerSecond|scrubInterval|skipDamagedMessages|storeSuspectHoldTime|haAllowedAddresses|haTlsEnable|innerClientAlternateSecretKey|loginFrameSizeMax|loginRequestsMax|loginTimeout|namesrvEndpoint|updateBrokerConfigEnable|rebalanceLockMaxLiveTime|pullHeldMax|popInflightMessageTotalMax|(connection|server)\w+Max)$/;
+  /^(allowAnonymous|diskSpaceAmpleSize|keepUnconsumedMessages|unlockQueuesOnDisconnect|scrubBytesPerSecond|scrubInterval|skipDamagedMessages|storeSuspectHoldTime|haAllowedAddresses|haTlsEnable|innerClientAlternateSecretKey|loginFrameSizeMax|loginRequestsMax|loginTimeout|namesrvEndpoint|updateBrokerConfigEnable|rebalanceLockMaxLiveTime|pullHeldMax|popInflightMessageTotalMax|(connection|server)\w+Max)$/;
 /** Apache's answer has no settings of access control or TLS, and no `haMasterAddress` while it is unset. */
 const settingsThatApacheOmits =
   /^(authConfigPath|(authentication|authorization)(Enabled|Whitelist)|initAuthenticationUser|innerClientAuthenticationCredentials|tls\.[\w.]+|haMasterAddress)$/;

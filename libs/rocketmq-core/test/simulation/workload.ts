@@ -145,7 +145,7 @@ export class Workload {
   }
 
   private async send(machine: Machine): Promise<void> {
-    const { sender, deferred, profile, defers } = this;
+    const { sender, deferred, defers } = this;
     const { random } = this.network;
     if (defers && deferred !== undefined && random.below(2) === 0) return deferred.send(machine, this.hasSteadyClocks);
     const isLarge = random.below(this.fillsSegments ? 2 : 10) === 0;

@@ -13,7 +13,8 @@ import type { MessageStore } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
 import type { OffsetTable, QueuePosition } from '../offsets/offset-table.js';
 import { keyOf } from '../offsets/queue-position.js';
-import type { LagTables } from '../stats/group-lags.js';
+import type { GroupTable } from '../tables/group-table.js';
+import type { TopicTable } from '../tables/topic-table.js';
 
 /** Messages of a topic that a group has not consumed. The count includes those that the group's filter excludes. */
 export interface Backlog {
@@ -22,7 +23,9 @@ export interface Backlog {
   readonly count: number;
 }
 
-export interface BacklogParts extends LagTables {
+export interface BacklogParts {
+  readonly topics: Pick<TopicTable, 'find'>;
+  readonly groups: Pick<GroupTable, 'find'>;
   readonly store: Pick<MessageStore, 'maxQueueOffset' | 'offsetsBefore'>;
   readonly offsets: Pick<OffsetTable, 'pairs' | 'ofTopic' | 'query' | 'popRows'>;
   readonly consumers: Pick<ConsumerTable, 'hasUnsubscribed' | 'find'>;

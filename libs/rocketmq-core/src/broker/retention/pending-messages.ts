@@ -10,7 +10,7 @@ import { isConsumption } from './backlog-scan.js';
 import type { LetterGate } from './letter-gate.js';
 import { type LetterParts, PendingLetters } from './pending-letters.js';
 import type { PendingQueue } from './pending-queue.js';
-import { QueueCopy } from './queue-copy.js';
+import { QueueCopy, type QueueCopyOptions } from './queue-copy.js';
 
 export interface PendingMessagesOptions extends LetterParts {
   readonly config: LetterParts['config'] & {
@@ -112,8 +112,7 @@ export class PendingMessages implements MessageHolder {
 
   /** @returns whether the queue has no pending message in the expiring offsets any more */
   private async copyQueue(expiring: Expiring, scan: OwedScan, isUrgent: boolean): Promise<boolean> {
-    const { store, offsets, logger } = this.options;
-    const { topic, queueId } = expiring;
+    const { store } = this.options;
     const queue = await this.read(expiring, scan);
     const { value: oldest } = await this.pendingIn(queue, expiring.offsets, scan).next();
     if (oldest === undefined) return true;
@@ -123,13 +122,23 @@ export class PendingMessages implements MessageHolder {
     // Without room for all of them, copying one file's worth at a time costs their order, but neither a message nor a send.
     const isWhole = store.hasRoomFor(size) || (isUrgent && size <= store.segmentSize);
     if (!isWhole && !isUrgent) return false;
+    if (!(await this.copy(queue, { spans: isWhole ? all : queue.candidatesIn(expiring.offsets), isWhole, scan }))) return false;
+    this.copiedSizes.set(keyOf(expiring), size);
+    return true;
+  }
+
+  /** @returns false while somebody else changes the states */
+  private async copy(
+    queue: PendingQueue,
+    { spans, isWhole, scan }: Pick<QueueCopyOptions, 'spans' | 'isWhole' | 'scan'>,
+  ): Promise<boolean> {
+    const { offsets, logger } = this.options;
+    const { topic, queueId } = queue.stored;
     if ((await queue.ledger?.begin()) === false) return false;
     try {
-      const spans = isWhole ? all : queue.candidatesIn(expiring.offsets);
       const groups = offsets.groupsOf(topic).filter((group) => isConsumption(group, topic));
       const readers = new Map(groups.map((group) => [group, offsets.query({ group, topic, queueId })]));
       const count = await new QueueCopy({ ...this.options, queue, spans, isWhole, readers, scan }).run();
-      this.copiedSizes.set(keyOf(expiring), size);
       if (isWhole) logger.log('info', 'copied pending messages to the end of the commit log', { topic, count });
       else
         logger.log('warn', 'the disk has no room for a copy of all pending messages, so the oldest ones now follow the others', {

@@ -37,6 +37,12 @@ export async function readStates(
   }
 }
 
+/** The copy of an old letter may lie after the end of a period. Every copy has a mark. */
+const withCopies = (inPeriod: QueueRange, states: LetterStates | undefined, { maxOffset }: TopicQueue): QueueRange => ({
+  ...inPeriod,
+  to: Math.max(inPeriod.to, Math.min(states?.marks.at(-1)?.to ?? 0, maxOffset)),
+});
+
 export async function browseLetters(
   parts: StateLogParts,
   group: string,
@@ -51,8 +57,7 @@ export async function browseLetters(
   const rangeOf = async (address: string, stored: TopicQueue): Promise<ScanRange<DeadLetter>> => {
     const inPeriod = await store.rangeInPeriod(address, stored, options);
     const states = await readStates(parts, group, { ...inPeriod, from: stored.minOffset, to: stored.maxOffset }, options);
-    // The copy of an old letter may lie after the end of the period. Every copy has a mark.
-    const range = { ...inPeriod, to: Math.max(inPeriod.to, Math.min(states?.marks.at(-1)?.to ?? 0, stored.maxOffset)) };
+    const range = withCopies(inPeriod, states, stored);
     if (states === undefined && range.to > range.from) notices.push(statesUnread);
     const select = async (message: ReceivedMessage) => {
       const letter = letterWithState(group, message, states);
