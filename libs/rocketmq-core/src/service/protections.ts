@@ -34,6 +34,8 @@ export function missedProtection(
     const fallback = apacheSettings.get(meant)?.fallback;
     return fallback === undefined || fallback === value.trim().toLowerCase() ? undefined : meant;
   }
+  // This name is short enough to resemble unrelated ones, as in brokerZone=eu-1.
+  if (meant === 'brokerRole' && row.parse(value.trim()) === undefined) return undefined;
   const inEffect: unknown = Reflect.get(values, meant) ?? UNSET[meant];
   return row.parse(value.trim()) === inEffect ? undefined : meant;
 }

@@ -346,6 +346,15 @@ describe('pending dead letters', () => {
     expect((await pendingBodies()).toSorted()).toEqual(range(41).toSorted());
   });
 
+  it('let a broker make room on a disk that is too full for any other write', async () => {
+    await start();
+    await failOrders(['0']);
+    const end = await fill();
+    set.files.usedShare = 0.98;
+    await deletesBefore(end);
+    expect(await pendingBodies()).toEqual(['0']);
+  });
+
   it('reach a stopped listener whose backlog the disk had no room for', async () => {
     await start();
     await failOrders(['0']);

@@ -31,6 +31,7 @@ const PERIOD_MS = 5000;
 export class DiskWatchLoop {
   /** Whether retention waits for owed messages. Only their delivery makes room then, so it may use half of the space that is left. */
   isRetentionHeld = false;
+  private isMakingRoom = false;
   private readonly loop: Loop;
 
   constructor(private readonly options: DiskWatchOptions) {
@@ -63,6 +64,18 @@ export class DiskWatchLoop {
     }
   }
 
+  /** Admits copies however full the disk is, for work that frees more space than it uses. */
+  async makingRoom(work: () => Promise<unknown>): Promise<void> {
+    this.isMakingRoom = true;
+    try {
+      this.check();
+      await work();
+    } finally {
+      this.isMakingRoom = false;
+      this.check();
+    }
+  }
+
   /** Whether appends would go on after the log has grown by this many bytes. */
   hasRoomFor(size: number): boolean {
     return this.pressureOf(this.pressingShare(this.options.folders.commitLog, size)) !== 'full';
@@ -88,7 +101,7 @@ export class DiskWatchLoop {
     const pressure = this.pressureOf(share);
     if (pressure === 'full') {
       const folder = commitLog >= consumeQueue ? folders.commitLog : folders.consumeQueue;
-      const hasReserve = this.isRetentionHeld && share < (1 + this.limit('diskSpaceWarningLevelRatio')) / 2;
+      const hasReserve = this.isMakingRoom || (this.isRetentionHeld && share < (1 + this.limit('diskSpaceWarningLevelRatio')) / 2);
       const remedy = 'Free some space, raise diskSpaceWarningLevelRatio, or set diskSpaceAmpleSize';
       health.diskFull(`the disk that contains ${folder} is full: ${(share * 100).toFixed(1)} % used. ${remedy}`, hasReserve);
     } else {
