@@ -42,6 +42,7 @@ const styleOf = (row: BodyRow) => ({ quotedKeys: row.name === 'topic-route-stand
 /** Captured inside the bodies they are parts of. */
 const parts = [
   'BrokerData',
+  'ConfiguredPassword',
   'Connection',
   'ConsumerData',
   'GroupRetryPolicy',

@@ -76,7 +76,7 @@ export class GroupAdmin {
    * @throws InvalidInput, CallRefused, OperationFailed
    */
   createOrUpdate(config: GroupSettings, target: AdminTarget = 'all', limits: AdminCallLimits = {}): Promise<void> {
-    return this.write(config, target, limits, (address) => this.config(config.groupName, address, { ...limits, mayCreate: true }));
+    return this.write(config, target, limits, (address) => this.config(config.groupName, address, limits));
   }
 
   /** As `createOrUpdate`, but the settings that are not given get Java's defaults. It needs no permission to read the group. @internal */
