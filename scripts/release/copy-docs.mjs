@@ -10,11 +10,11 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 if (relative(root, process.cwd()) === '') throw new Error('copy-docs.mjs runs in the folder of a package, not in that of the repository');
 
 function pagesUnder(path) {
-  if (!statSync(join(root, path)).isDirectory()) return [path];
+  if (!statSync(join(root, path)).isDirectory()) return path.endsWith('.md') ? [path] : [];
   return readdirSync(join(root, path)).flatMap((name) => pagesUnder(join(path, name)));
 }
 
-const named = [...readFileSync('README.md', 'utf8').matchAll(/`(docs\/[\w./-]+)`/g)].map(([, path]) => normalize(path));
+const named = [...readFileSync('README.md', 'utf8').matchAll(/`(docs\/[\w./-]*)`/g)].map(([, path]) => normalize(path));
 const { name } = JSON.parse(readFileSync('package.json', 'utf8'));
 // Written by `npm run docs:api`, for releases.
 const generated = [`docs/api/${name}.md`, `docs/api/${name}`].filter((path) => existsSync(join(root, path)));

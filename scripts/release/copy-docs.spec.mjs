@@ -25,6 +25,14 @@ describe('copy-docs', () => {
     expect(readFileSync(join(root, 'libs/one/docs/a.md'), 'utf8')).toBe('See b.');
   });
 
+  it('puts the whole manual into a package whose README names its folder, as that of the Nest package does', () => {
+    cpSync('libs/nest-rocketmq/README.md', join(root, 'libs/one/README.md'));
+    mkdirSync(join(root, 'docs/zh-CN'));
+    for (const page of ['README.md', 'zh-CN/README.md', 'b.md']) writeFileSync(join(root, 'docs', page), 'Text');
+    expect(copyIn('libs/one').status).toBe(0);
+    expect(readFileSync(join(root, 'libs/one/docs/a.md'), 'utf8')).toBe('See [b](b.md).');
+  });
+
   it('adds the generated API pages of the package alone', () => {
     mkdirSync(join(root, 'docs/api/one'), { recursive: true });
     for (const page of ['one.md', 'one/client.md', 'two.md']) writeFileSync(join(root, 'docs/api', page), 'API');

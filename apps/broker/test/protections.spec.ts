@@ -62,6 +62,7 @@ describe.each([
     ['authenticationEnable=false\naclEnabled=false\ntls.sever.mode=permissive', {}],
     ['tls.server.mode=enforcing\ntls.sever.mode=enforcing', {}],
     ['listenProt=1\nsomethingElse=true', {}],
+    ['brokerZone=eu-1', {}],
     ['', { ROCKETMQ_USERS: 'true', ROCKETMQ_BROKER_NODE: '2', ROCKETMQ_TLS: 'true', ROCKETMQ_TLS_CA: 'mq.pem' }],
     ['', { ROCKETMQ_HA_TLS_ENABLE: 'true', JAVA_TOOL_OPTIONS: '-Dtls.enable=true' }],
   ])('are accepted with the file "%s" and the variables %j', async (file, env) => {

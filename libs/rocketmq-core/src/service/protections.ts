@@ -34,10 +34,13 @@ export function missedProtection(
     const fallback = apacheSettings.get(meant)?.fallback;
     return fallback === undefined || fallback === value.trim().toLowerCase() ? undefined : meant;
   }
+  return asksForChange(meant, row.parse(value.trim()), values) ? meant : undefined;
+}
+
+function asksForChange(key: string, wanted: unknown, values: object): boolean {
   // This name is short enough to resemble unrelated ones, as in brokerZone=eu-1.
-  if (meant === 'brokerRole' && row.parse(value.trim()) === undefined) return undefined;
-  const inEffect: unknown = Reflect.get(values, meant) ?? UNSET[meant];
-  return row.parse(value.trim()) === inEffect ? undefined : meant;
+  if (key === 'brokerRole' && wanted === undefined) return false;
+  return wanted !== (Reflect.get(values, key) ?? UNSET[key]);
 }
 
 /** What the settings that may be empty do then. */
