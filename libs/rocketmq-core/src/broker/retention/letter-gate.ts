@@ -18,7 +18,9 @@ export class LetterGate implements Appender {
   constructor(private readonly store: Appender) {}
 
   append(draft: MessageDraft): Promise<AppendOutcome> {
-    return new Promise((resolve) => this.appendThen(draft, resolve));
+    if (!isCopiedForwardTopic(draft.topic)) return this.store.append(draft);
+    const letter = asNew(draft);
+    return new Promise((resolve) => this.whenOpen(draft.topic, () => resolve(this.store.append(letter))));
   }
 
   appendThen(draft: MessageDraft<Properties>, done: (outcome: AppendOutcome) => void): void {
