@@ -34,8 +34,8 @@ describe('request and reply', () => {
     return inbox;
   }
 
-  it('gives each of many requests its reply, also a large one, and keeps the replies in the reply topic', async () => {
-    await start();
+  it('gives each of many requests its reply, also a large one, and keeps the replies if the broker is told to', async () => {
+    await start(undefined, { storeReplyMessageEnable: true });
     await replier((message, producer) => producer.reply(message, `${message.body.toString()} back`));
     const big = 'x'.repeat(10_000);
     const bodies = [...Array.from({ length: 20 }, (_, at) => `${at}`), big];
@@ -47,6 +47,15 @@ describe('request and reply', () => {
     const replyQueue = { topic: 'DefaultCluster_REPLY_TOPIC', brokerName: 'broker-a', queueId: 0 };
     // A reply is sent to the requester before it is stored.
     await eventually(async () => (await offsets.max(replyQueue)) === 21);
+  });
+
+  it('stores no reply by default', async () => {
+    await start();
+    const replied = new Inbox<unknown>();
+    await replier(async (message, producer) => replied.add(await producer.reply(message, 'a token')));
+    await asker.request({ topic: 'Ask', body: 'log in' }, { timeoutMs: 20_000 });
+    await replied.until(1);
+    expect(await askingClient.admin().offsets.max({ topic: 'DefaultCluster_REPLY_TOPIC', brokerName: 'broker-a', queueId: 0 })).toBe(0);
   });
 
   it('finds its way back through whichever broker the replier takes', async () => {
@@ -79,7 +88,7 @@ describe('request and reply', () => {
   });
 
   it('tells a replier that the requester is gone', async () => {
-    await start(undefined, { storeReplyMessageEnable: false });
+    await start();
     const failures = new Inbox<unknown>();
     const asked = new Inbox<ReceivedMessage>();
     let leave: () => void = () => undefined;

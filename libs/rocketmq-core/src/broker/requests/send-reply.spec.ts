@@ -105,6 +105,12 @@ describe('sendReplyMessage', () => {
   it.each([
     ['names no client', [], {}, 'reply message properties[REPLY_TO_CLIENT] is null'],
     ['names a client that is not here', [['REPLY_TO_CLIENT', 'gone']], {}, 'push reply message fail, channel of <gone> not found.'],
+    [
+      'meets a closing connection',
+      toAsker,
+      { failure: new OperationFailed('connection', 'lost') },
+      'push reply message fail, channel of <asker> not found.',
+    ],
     ['is refused by the client', toAsker, { code: 1 }, 'push reply message to askerfail.'],
     ['gets no answer', toAsker, { failure: new OperationFailed('timeout', 'late') }, 'push reply message to askerfail.'],
   ] as const)('tells the replier when its reply %s, and keeps the reply', async (_why, properties, how, remark) => {
