@@ -37,6 +37,11 @@ export interface PopSourceParts extends Omit<LeaseCallsParts, 'group'> {
 
 /** Longest time for which a broker holds a POP, ms. */
 const HOLD_MAX_MS = 15_000;
+/**
+ * The same for a push consumer at Apache's broker, which keeps the POPs of a member that has left. Messages that it hands to one of them while the
+ * connection closes stay hidden for their invisible time, so a shutdown has to wait for these POPs (PopLongPollingService.wakeUp).
+ */
+export const APACHE_HOLD_MAX_MS = 2000;
 /** How long the client waits for the answer after that, ms. */
 const ANSWER_MS = 15_000;
 /** A queue without an offset begins at its first message. As Java: ConsumeInitMode.MIN. `prepare` has set the offsets of all other starts. */
@@ -123,7 +128,8 @@ export class PopSource {
     const address = await this.master();
     const choice = await this.filter.choose(countMax, waitMs);
     if (choice === undefined) return [];
-    const pollTime = Math.ceil(Math.min(choice.waitMs, HOLD_MAX_MS, settings.invisibleTimeMs / 4));
+    const holdMaxMs = this.parts.holder === 'push' && calls.ignoresReasons(address) ? APACHE_HOLD_MAX_MS : HOLD_MAX_MS;
+    const pollTime = Math.ceil(Math.min(choice.waitMs, holdMaxMs, settings.invisibleTimeMs / 4));
     const deadlineMs = clock.monotonic() + settings.invisibleTimeMs;
     const answer = await calls.pop(address, this.header(choice, pollTime), { timeoutMs: pollTime + ANSWER_MS });
     const { limitedBy } = answer.header;

@@ -404,7 +404,8 @@ export class PushConsumer implements GroupConsumer {
     time.beginLeaving();
     await time.waitFor('the final offset commit', this.leaveQueues());
     await time.waitFor('leaving the group', membership.leave());
-    // Leaving ends the held POPs, which may have taken messages meanwhile.
+    // Leaving ends the held POPs at our brokers, and their time ends them at Apache's. They may have taken messages meanwhile.
+    await this.popping?.answered(time.leftMs / 2);
     if (this.popping !== undefined) await time.waitFor('returning unprocessed messages to the broker', this.popping.settled());
     await stopped;
     this.callers.close();

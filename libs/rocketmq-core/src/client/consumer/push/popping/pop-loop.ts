@@ -43,8 +43,9 @@ export class PopLoop {
     private readonly parts: PopLoopParts,
   ) {}
 
-  start(): void {
-    detached(() => void this.run());
+  /** Resolves when the loop has been stopped, and its last POPs have ended. */
+  start(): Promise<void> {
+    return detached(() => this.run());
   }
 
   /** Sends no further POP. One that is held goes on, because the broker may be handing out messages for it. */

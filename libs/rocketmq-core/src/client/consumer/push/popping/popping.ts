@@ -1,5 +1,6 @@
 import { MIB } from '../../../../base/index.js';
 import { type MessageQueue, retryTopic } from '../../../../protocol/index.js';
+import { waitAtMost } from '../../../../runtime/index.js';
 import type { PushConsumerSettings } from '../../../config/consumer-options.js';
 import { POP_COUNT_MAX } from '../../../config/pop-options.js';
 import type { ConsumerMembership } from '../../../instance/membership.js';
@@ -8,7 +9,7 @@ import type { AppliedShare } from '../../../rebalance/rebalance-loop.js';
 import { CACHE_MIB } from '../../cache-budget.js';
 import type { GroupPeers } from '../../members/group-peers.js';
 import { LeaseCalls } from '../../pop/lease-calls.js';
-import { brokersWith, checkPopSupport, PopSource, type PopSourceParts } from '../../pop/pop-source.js';
+import { APACHE_HOLD_MAX_MS, brokersWith, checkPopSupport, PopSource, type PopSourceParts } from '../../pop/pop-source.js';
 import type { Subscription } from '../../subscription-table.js';
 import type { ConsumeFigures } from '../delivery/consume-figures.js';
 import type { Delivery } from '../delivery/delivery.js';
@@ -37,6 +38,8 @@ export interface PoppingParts extends Omit<PopSourceParts, 'leaseCalls'> {
 
 /** A consumer fetches ahead as many messages as its listeners have handled in about this time. More would be missing at the other members. */
 const AHEAD = { bucketMs: 50, bucketCount: 2 };
+/** A broker that has not ended a held POP this long after its time is not waited for. */
+const LATE_ANSWER_MS = 500;
 
 /**
  * The part of a push consumer with `loadBalancing: 'message'` that fetches the messages of its topics. The retry topic of the group is still pulled:
@@ -49,6 +52,8 @@ export class Popping {
   /** Those of `prepare`, until their loops begin. */
   private prepared: readonly PopSource[] = [];
   private readonly loops = new Set<PopLoop>();
+  /** These include the loops that have been stopped while their POP was held. */
+  private readonly runs = new Set<Promise<void>>();
   private readonly handled: ReadonlyMap<DeliveryShare, RecentSums>;
   private readonly pulledTopics = new Set<string>();
   /** For each listener in an outage: the number of its probes when messages last arrived. */
@@ -159,6 +164,11 @@ export class Popping {
     return this.renewer.close();
   }
 
+  /** Resolves when the held POPs have ended, or should have. */
+  answered(timeoutMs: number): Promise<void> {
+    return waitAtMost(this.parts.clock, Math.min(timeoutMs, APACHE_HOLD_MAX_MS + LATE_ANSWER_MS), Promise.all(this.runs));
+  }
+
   /** Resolves when the messages of late answers have gone back. */
   settled(): Promise<void> {
     return this.leaseCalls.settled();
@@ -192,7 +202,8 @@ export class Popping {
       limits: problems.track(topic),
     });
     this.loops.add(loop);
-    loop.start();
+    const run = loop.start().finally(() => this.runs.delete(run));
+    this.runs.add(run);
   }
 
   /** A POP cannot choose among listeners, so one with free places brings messages for the others too. The pull thresholds limit those. */
