@@ -201,6 +201,11 @@ describe('with waitForBrokerMs', () => {
     ]);
   });
 
+  it('the first send of a key creates a topic that is certainly new', async () => {
+    const producer = await producerOf();
+    expect((await producer.send({ topic: 'new', body: 'x' }, { shardingKey: 'k' })).status).toBe('SEND_OK');
+  });
+
   it('a caller that repeats the send itself does not wait', async () => {
     const producer = await strandedProducer({ waitForBrokerMs: 0x7fffffff });
     expect((await failure(producer.send(message, { failsFast: true }))).message).not.toContain('waitForBrokerMs');

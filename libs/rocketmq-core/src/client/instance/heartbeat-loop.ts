@@ -33,6 +33,8 @@ const SLOW_RETRY_MS = 10_000;
  * Once a broker is silent, only its retry timer sends heartbeats to it, and no caller waits for them. Otherwise the timeouts of all groups would add up.
  */
 export class HeartbeatLoop {
+  /** When a master was last found to be away, on the monotonic clock. The retries keep this time close to that of its return. */
+  lastOutageMs = -Infinity;
   private readonly loop: Loop;
   /** The calls to each address run one after the other, so that a broker that does not answer delays only its own. */
   private readonly queues = new Map<string, SerialQueue>();
@@ -171,6 +173,7 @@ export class HeartbeatLoop {
   timedOut(address: string, reason: string): void {
     if (this.stopped) return;
     this.silences.set(address, reason);
+    this.noteOutage(address);
     if (!this.isWanted(address)) return this.retryLater(address);
     this.options.reachability.failed(address, reason);
     // The timeout was the pause. With a heartbeat always under way, the silence ends as soon as the broker is back.
@@ -181,8 +184,14 @@ export class HeartbeatLoop {
   lost(address: string, reason: string): void {
     this.registered.delete(address);
     if (this.stopped) return;
+    this.noteOutage(address);
     if (this.options.hasGroups()) this.options.reachability.lost(address, reason);
     this.retryLater(address);
+  }
+
+  private noteOutage(address: string): void {
+    const { brokers, clock } = this.options;
+    if (brokers().some((broker) => broker.address === address && broker.brokerId === MASTER_ID)) this.lastOutageMs = clock.monotonic();
   }
 
   private retryLater(address: string): void {
@@ -249,6 +258,7 @@ export class HeartbeatLoop {
     } catch (error) {
       logger.log('debug', 'heartbeat failed', { address, error: messageOf(error) });
       if (isCallRefused(error)) this.silences.delete(address);
+      else this.noteOutage(address);
       // A broker that only answers late still knows the client, as long as the connection is open.
       if (this.stopped || (this.registered.has(address) && !isCallRefused(error))) return false;
       this.registered.delete(address);

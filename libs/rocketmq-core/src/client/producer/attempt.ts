@@ -53,11 +53,23 @@ export function suggestsFailover(attempt: Attempt): boolean {
   return attempt.kind === 'broken' && attempt.error.retriable && attempt.error.reason !== 'overload';
 }
 
+/** Only our broker says so clearly. Apache has one remark for a full disk, a slave and a store that is shutting down. */
+export const isDiskFull = (attempt: Attempt): boolean =>
+  attempt.kind === 'refused' && attempt.remark?.startsWith('the disk that contains') === true;
+
+/**
+ * Whether a reply has not reached its requester, which the broker does not know or which is silent. The broker responds only when the requester
+ * has. As Java: ReplyMessageProcessor.pushReplyMessage.
+ */
+export function missesRequester(attempt: Attempt): boolean {
+  if (attempt.kind === 'broken') return attempt.sent && attempt.error.reason === 'timeout';
+  return attempt.kind === 'refused' && attempt.remark?.startsWith('push reply message') === true;
+}
+
 /** Whether the attempt found its broker or the name servers stopped, starting or silent. */
 export function suggestsAbsence(attempt: Attempt): boolean {
   if (attempt.kind !== 'refused') return suggestsFailover(attempt);
-  // Only our broker says so clearly. Apache has one remark for a full disk, a slave and a store that is shutting down.
-  if (attempt.remark?.startsWith('the disk that contains') === true) return false;
+  if (isDiskFull(attempt)) return false;
   return attempt.code === ResponseCode.GO_AWAY || (suggestsFailover(attempt) && !isThrottling(attempt));
 }
 

@@ -1,4 +1,4 @@
-import { ACCEPTS_CHECKS, PropertyName, replyTopic } from '../../protocol/index.js';
+import { ACCEPTS_CHECKS, PropertyName, REPLY_CHECK, replyTopic } from '../../protocol/index.js';
 import { InvalidInput } from '../errors.js';
 import type { OutgoingMessage, ReceivedMessage, ReplyAddress } from '../message-types.js';
 
@@ -25,6 +25,23 @@ export function replyProperties({ correlationId, clientId, ttl }: ReplyAddress):
     [PropertyName.REPLY_TO_CLIENT, clientId],
     ...(ttl === undefined ? [] : ([[PropertyName.TTL, ttl]] as const)),
   ];
+}
+
+export interface WaitingRequester {
+  readonly clientId: string;
+  /** The timeout of its request, and so the longest time for which it may still wait. */
+  readonly timeoutMs: number;
+}
+
+/** The longest delay of a timer. */
+const TIMEOUT_MAX_MS = 2 ** 31 - 1;
+
+/** @returns undefined unless the message is a reply that is worth repeating. A check is not, because its failure is an answer too */
+export function requesterOf({ replyTo, properties }: OutgoingMessage): WaitingRequester | undefined {
+  if (replyTo === undefined || (properties instanceof Map ? properties.has(REPLY_CHECK) : REPLY_CHECK in (properties ?? {})))
+    return undefined;
+  const timeoutMs = Number(replyTo.ttl);
+  return timeoutMs > 0 ? { clientId: replyTo.clientId, timeoutMs: Math.min(timeoutMs, TIMEOUT_MAX_MS) } : undefined;
 }
 
 /** Whether the message is a request, so that its sender expects a reply. */

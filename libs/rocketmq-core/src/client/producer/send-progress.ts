@@ -5,7 +5,9 @@ import type { CallLimits } from '../instance/calls.js';
 import type { Patience } from '../message-types.js';
 import { type Attempt, mayHaveStored, type Stored, suggestsAbsence } from './attempt.js';
 import { assertConfirmed } from './confirmation.js';
+import type { KeyedSend } from './key-order.js';
 import type { Payload } from './outgoing.js';
+import type { WaitingRequester } from './reply-properties.js';
 import type { Room } from './send-queue.js';
 
 /**
@@ -25,6 +27,8 @@ export interface SendHints {
   readonly waitForBrokerMs?: number | undefined;
   /** @internal */
   readonly patience?: Patience | undefined;
+  /** The client that waits for a reply. @internal */
+  readonly requester?: WaitingRequester | undefined;
   /** Whether `timeoutMs` is the caller's own limit, which no wait extends. @internal */
   readonly isTimeoutFinal?: boolean | undefined;
   /** Takes the place of the sharding key in the order of waiting sends. @internal */
@@ -53,6 +57,8 @@ export class SendProgress {
   /** The end of the running attempts. */
   deadlineMs: number;
   hasWaited = false;
+  /** The place of the send among those of its key, if it has a key. */
+  keyed: KeyedSend | undefined;
   /** Whether the name servers know no broker for the topic, which they also do just after a restart. */
   lacksRoute = false;
   /** Whether a connection was lost while a request of the send was on it. */
@@ -69,10 +75,10 @@ export class SendProgress {
     readonly payload: Payload,
     readonly target: Target,
     readonly hints: CallLimits & SendHints,
-    startedMs: number,
+    readonly startedMs: number,
   ) {
-    const { timeoutMs, waitForBrokerMs = 0, isTimeoutFinal, patience } = hints;
-    const waitMs = patience?.waitMs ?? waitForBrokerMs;
+    const { timeoutMs, waitForBrokerMs = 0, isTimeoutFinal, patience, requester } = hints;
+    const waitMs = Math.max(patience?.waitMs ?? waitForBrokerMs, requester?.timeoutMs ?? 0);
     this.deadlineMs = startedMs + timeoutMs;
     this.lastStartWithoutWaitMs = this.deadlineMs - ANSWER_SHARE * timeoutMs;
     if (waitMs !== 0)
@@ -100,6 +106,10 @@ export class SendProgress {
   /** Whether the last attempt got its message through. */
   get hasSucceeded(): boolean {
     return this.last?.kind === 'stored' || this.last?.kind === 'written';
+  }
+
+  noteWritten(): void {
+    this.keyed?.noteWritten();
   }
 
   note(attempt: Attempt): void {
@@ -174,6 +184,7 @@ export class SendProgress {
   private get advice(): string {
     const { waitForBrokerMs, isTimeoutFinal } = this.hints;
     if (this.isOvertaken) return '. The send was not repeated, because a later message with its key has overtaken it';
+    if (this.hints.requester !== undefined) return this.hasWaited ? '. The reply has waited for as long as its requester does' : '';
     if (this.hasWaited && this.hints.patience?.isObserved() === false) return '. The send has waited for a broker in vain';
     if (waitForBrokerMs === 0) return `. ${WAIT_REMEDY}`;
     if (waitForBrokerMs === undefined || !this.hasWaited) return '';

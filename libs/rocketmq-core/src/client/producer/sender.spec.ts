@@ -1,15 +1,17 @@
+import { getEventListeners } from 'node:events';
 import { FakeClock, SeededRandom } from '../../../testing/index.js';
 import { OperationFailed } from '../../base/index.js';
 import { type MessageQueue, ResponseCode } from '../../protocol/index.js';
-import { silentLogger } from '../../runtime/index.js';
+import { silentLogger, sleep } from '../../runtime/index.js';
 import { resolveProducerOptions, type ProducerOptions } from '../config/producer-options.js';
 import { InvalidInput, type Refusal, type SendFailed } from '../errors.js';
 import type { CallLimits, SendAnswer, SendHeader } from '../instance/calls.js';
+import type { KeyQueues } from '../instance/key-queues.js';
 import type { OutgoingMessage } from '../message-types.js';
 import { checkMessage, singlePayload } from './outgoing.js';
-import { Sender, type Target } from './sender.js';
+import { Sender, type SenderParts, type Target } from './sender.js';
 
-type Step = number | Refusal | OperationFailed | Promise<never>;
+type Step = number | Refusal | OperationFailed | Promise<never> | { readonly afterMs: number };
 interface Sent {
   readonly address: string;
   readonly header: SendHeader;
@@ -29,7 +31,7 @@ const answerOf = (code: number): SendAnswer => ({
   version: 479,
 });
 
-function create(steps: Step[], options: Partial<ProducerOptions> = {}, queues = twoBrokers, versions: Record<string, number> = {}) {
+function create(steps: Step[], options: Partial<ProducerOptions> = {}, queues = twoBrokers, more: Partial<SenderParts> = {}) {
   const clock = new FakeClock();
   const sent: Sent[] = [];
   const settings = resolveProducerOptions({ group: 'P', ...options });
@@ -38,11 +40,12 @@ function create(steps: Step[], options: Partial<ProducerOptions> = {}, queues = 
     const step = steps.shift() ?? 0;
     if (step instanceof Promise) return step;
     if (step instanceof OperationFailed) return Promise.reject(step);
+    if (typeof step === 'object' && 'afterMs' in step) return sleep(clock, step.afterMs).then(() => answerOf(0));
     return Promise.resolve(typeof step === 'number' ? answerOf(step) : { ...answerOf(step.code), ...step });
   };
   const sender = new Sender({
     settings,
-    brokerVersion: (address) => Promise.resolve(versions[address]),
+    brokerVersion: () => Promise.resolve(undefined),
     clock,
     random: new SeededRandom(1),
     logger: silentLogger,
@@ -50,6 +53,7 @@ function create(steps: Step[], options: Partial<ProducerOptions> = {}, queues = 
     table: { masterAddress: (name) => (name === 'gone' ? undefined : `${name}:1`), publishQueues: () => queues },
     routes: { publishQueues: () => Promise.resolve([]) },
     calls: { send, sendReply: send, sendOneway: () => Promise.resolve(), sendReplyOneway: () => Promise.resolve() },
+    ...more,
   });
   const payloadOf = (message: Partial<OutgoingMessage>) =>
     singlePayload(checkMessage({ topic: 'T', body: 'x', ...message }, { maxMessageSize: 100, messageId: 'ID' }), settings);
@@ -65,8 +69,20 @@ function create(steps: Step[], options: Partial<ProducerOptions> = {}, queues = 
 
 const lost = (sent: boolean) => new OperationFailed('connection', 'lost', { sent });
 
+const firstQueue: Target = ([queue]) => queue;
+const times = (count: number, step: Step): Step[] => Array.from({ length: count }, () => step);
+
+/** Moves the clock until the sends have ended. */
+async function ended<T>(clock: FakeClock, sends: readonly Promise<T>[]) {
+  let results: PromiseSettledResult<T>[] | undefined;
+  void Promise.allSettled(sends).then((all) => (results = all));
+  while (results === undefined) await clock.advance(5);
+  return results;
+}
+
 /** As the ordinals of MQVersion. */
 const [V4_9_7, V5_0_0] = [407, 413];
+const withVersions = (versions: Record<string, number>) => ({ brokerVersion: (address: string) => Promise.resolve(versions[address]) });
 
 describe('Sender', () => {
   it('with waitForBrokerMs, gives each attempt its time on a busy event loop, and twice as much after each unanswered one', async () => {
@@ -98,7 +114,7 @@ describe('Sender', () => {
   it.each<Partial<OutgoingMessage>>([{ delayMs: 90_000 }, { delaySec: 90 }, { deliverAt: 1_900_000_000_000 }])(
     'does not send %j to a broker without a timer, which would deliver it at once',
     async (delay) => {
-      const { sender, payloadOf, limits, sent, failure } = create([], {}, queuesOf('a', 2), { 'a:1': V4_9_7 });
+      const { sender, payloadOf, limits, sent, failure } = create([], {}, queuesOf('a', 2), withVersions({ 'a:1': V4_9_7 }));
       expect(await failure(sender.send(payloadOf(delay), 'any', limits))).toMatchObject({
         reason: 'refused',
         outcome: 'failed',
@@ -112,7 +128,7 @@ describe('Sender', () => {
   );
 
   it('sends a message with a delay in milliseconds to the brokers that have a timer', async () => {
-    const { sender, payloadOf, limits, sent } = create([], {}, twoBrokers, { 'a:1': V4_9_7, 'b:1': V5_0_0 });
+    const { sender, payloadOf, limits, sent } = create([], {}, twoBrokers, withVersions({ 'a:1': V4_9_7, 'b:1': V5_0_0 }));
     for (let i = 0; i < 4; i += 1) await sender.send(payloadOf({ delayMs: 90_000 }), 'any', limits);
     expect(sent.map(({ address }) => address)).toEqual(['b:1', 'b:1', 'b:1', 'b:1']);
   });
@@ -291,16 +307,6 @@ describe('Sender', () => {
 describe('a throttled send', () => {
   const quota = { code: ResponseCode.FLOW_CONTROL, remark: 'messages flow control' };
   const load = { code: ResponseCode.SYSTEM_BUSY, remark: '[TIMEOUT_CLEAN_QUEUE]broker busy, start flow control for a while' };
-  const firstQueue: Target = ([queue]) => queue;
-  const times = (count: number, step: Step): Step[] => Array.from({ length: count }, () => step);
-
-  /** Moves the clock until the sends have ended. */
-  async function ended<T>(clock: FakeClock, sends: readonly Promise<T>[]) {
-    let results: PromiseSettledResult<T>[] | undefined;
-    void Promise.allSettled(sends).then((all) => (results = all));
-    while (results === undefined) await clock.advance(5);
-    return results;
-  }
 
   it.each<[string, Step, Target]>([
     ['a quota', quota, 'any'],
@@ -357,5 +363,137 @@ describe('a throttled send', () => {
     const sends = [1, 2].map((flag) => sender.send({ ...payload, flag, shardingKey: 'a' }, firstQueue, limits));
     expect(await ended(clock, sends)).toMatchObject([{ reason: { responseCode: 215, outcome: 'failed' } }, { status: 'fulfilled' }]);
     expect(sent).toHaveLength(2);
+  });
+});
+
+describe('the sends of a key after an outage', () => {
+  const ROUND_TRIP_MS = 10;
+
+  /** Begins a send in every period, of which those of the first second meet the outage. @returns the state three seconds later */
+  async function stream(periodMs: number, keepsOrder: boolean) {
+    const steps = times(100, lost(false));
+    const { sender, payload, limits, sent, clock } = create(steps, {}, twoBrokers, { keepsOrder: () => keepsOrder });
+    const stored: number[] = [];
+    let [begun, sentInOutage, overlapMax] = [0, 0, 0];
+    for (let elapsedMs = 0; elapsedMs < 4000; elapsedMs += 1) {
+      if (elapsedMs === 1000) {
+        steps.length = 0;
+        steps.push(...times(4000, { afterMs: ROUND_TRIP_MS }));
+        sentInOutage = sent.length;
+      }
+      if (elapsedMs % periodMs === 0) {
+        const flag = begun++;
+        void sender
+          .send({ ...payload, flag, shardingKey: 'k' }, firstQueue, { ...limits, waitForBrokerMs: 60_000 })
+          .then(() => stored.push(flag));
+      }
+      await clock.advance(1);
+      if (elapsedMs >= 1000 && stored.length < 1000 / periodMs)
+        overlapMax = Math.max(overlapMax, sent.length - sentInOutage - stored.length);
+    }
+    const written = sent.slice(sentInOutage).map(({ header }) => header.flag);
+    expect(written).toEqual(written.map((_, at) => at));
+    return { open: begun - stored.length, overlapMax };
+  }
+
+  it.each([
+    ['keeps their order', true],
+    ['keeps no order among concurrent sends', false],
+  ])('catch up with a caller that is faster than the round trip, at a broker that %s', async (_, keepsOrder) => {
+    expect((await stream(2, keepsOrder)).open).toBeLessThanOrEqual(ROUND_TRIP_MS / 2);
+  });
+
+  it('leave together if the broker keeps their order', async () => {
+    expect((await stream(50, true)).overlapMax).toBeGreaterThan(1);
+  });
+
+  it('leave one by one if the broker would reorder them, and the caller is slow enough for that', async () => {
+    expect(await stream(25, false)).toEqual({ open: 0, overlapMax: 1 });
+  });
+
+  it('keep their order when the broker goes away again while they catch up', async () => {
+    let attempts = 0;
+    const stored: unknown[] = [];
+    let isAwayUntilMs = 0;
+    const { sender, payload, limits, clock } = create([], {}, twoBrokers, {
+      keepsOrder: () => true,
+      calls: {
+        send: async (_: string, { flag }: SendHeader) => {
+          await sleep(clock, ROUND_TRIP_MS);
+          if (attempts++ === 0) throw lost(false);
+          if (stored.length === 20) isAwayUntilMs ||= clock.monotonic() + 500;
+          if (clock.monotonic() < isAwayUntilMs) throw lost(true);
+          stored.push(flag);
+          return answerOf(0);
+        },
+      } as unknown as SenderParts['calls'],
+    });
+    const send = (flag: number) => sender.send({ ...payload, flag, shardingKey: 'k' }, firstQueue, { ...limits, waitForBrokerMs: 60_000 });
+    const flags = Array.from({ length: 100 }, (_, at) => at);
+    const first = send(0);
+    await clock.advance(ROUND_TRIP_MS + 1);
+    await ended(clock, [first, ...flags.slice(1).map(send)]);
+    expect(stored).toEqual(flags);
+  });
+
+  it('share one listener on their signal, and leave none behind', async () => {
+    const { sender, payload, limits, clock } = create(times(1000, lost(false)));
+    const caller = new AbortController();
+    const waiting = { ...limits, waitForBrokerMs: 60_000, signal: caller.signal };
+    const sends = ['k', undefined].flatMap((shardingKey) =>
+      times(50, 0).map(() => sender.send({ ...payload, shardingKey }, firstQueue, waiting)),
+    );
+    await clock.advance(1);
+    expect(getEventListeners(caller.signal, 'abort')).toHaveLength(1);
+    caller.abort();
+    expect(await ended(clock, sends)).toMatchObject(sends.map(() => ({ reason: { reason: 'aborted' } })));
+    expect([getEventListeners(caller.signal, 'abort'), clock.timerCount]).toEqual([[], 0]);
+  });
+
+  it('do not wait for a full disk', async () => {
+    const full = { code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: 'the disk that contains /store is full: 95.0 % used' };
+    const keyQueues = { of: () => undefined } as unknown as KeyQueues;
+    const { sender, payload, limits, clock } = create([full], {}, twoBrokers, { keyQueues });
+    const sent = sender.send({ ...payload, shardingKey: 'k' }, firstQueue, { ...limits, waitForBrokerMs: 60_000 });
+    expect(await ended(clock, [sent])).toMatchObject([{ reason: { attempts: 1, responseCode: full.code } }]);
+  });
+});
+
+describe('a reply whose requester the broker does not know', () => {
+  const unknown = { code: ResponseCode.SYSTEM_ERROR, remark: 'push reply message fail, channel of <asker> not found.' };
+
+  function replier(steps: Step[]) {
+    const heartbeats = { lastOutageMs: -Infinity };
+    const { sender, payload, limits, clock } = create(steps, {}, twoBrokers, { heartbeats });
+    const reply = async (timeoutMs: number) => {
+      const startedMs = clock.monotonic();
+      const [result] = await ended(clock, [
+        sender.send({ ...payload, reply: true }, 'any', { ...limits, requester: { clientId: 'asker', timeoutMs } }),
+      ]);
+      return [result?.status, Math.round((clock.monotonic() - startedMs) / 1000)];
+    };
+    return { heartbeats, clock, reply };
+  }
+
+  it('waits two seconds for a requester that has left without an outage, and later replies to it do not wait', async () => {
+    const { reply } = replier(times(1000, unknown));
+    expect([await reply(30_000), await reply(30_000)]).toEqual([
+      ['rejected', 2],
+      ['rejected', 0],
+    ]);
+  });
+
+  it.each([
+    ['the timeout of the request', 20_000, 20],
+    ['the time in which every client registers again', 600_000, 35],
+  ])('waits after an outage for %s', async (_, timeoutMs, seconds) => {
+    const { reply, heartbeats, clock } = replier(times(1000, unknown));
+    heartbeats.lastOutageMs = clock.monotonic();
+    expect(await reply(timeoutMs)).toEqual(['rejected', seconds]);
+  });
+
+  it('outlasts a long outage, and then the return of the requester', async () => {
+    const [status] = await replier([...times(300, lost(false)), ...times(60, unknown)]).reply(600_000);
+    expect(status).toBe('fulfilled');
   });
 });

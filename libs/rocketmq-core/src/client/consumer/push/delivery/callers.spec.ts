@@ -1,4 +1,6 @@
 import { FakeClock } from '../../../../../testing/index.js';
+import { ACCEPTS_CHECKS } from '../../../../protocol/index.js';
+import { SendFailed } from '../../../errors.js';
 import type { ReceivedMessage } from '../../../message-types.js';
 import { Callers } from './callers.js';
 import type { CachedMessage } from './process-queue.js';
@@ -58,4 +60,25 @@ describe.each([
     await clock.advance(4000);
     expect(hasLeft).toBe(true);
   });
+});
+
+it('keeps a stream open while the broker is away, and then for as long as its caller may take to register', async () => {
+  const clock = new FakeClock();
+  const address = { CORRELATION_ID: 'one', [ACCEPTS_CHECKS]: 'one', REPLY_TO_CLIENT: 'asker', CLUSTER: 'C' };
+  const request = { properties: new Map(Object.entries({ ...address, TTL: '600000' })), queue: { topic: 'prices' }, reconsumeTimes: 0 };
+  const callers = new Callers(
+    { settings: { group: 'prices', messageModel: 'CLUSTERING' }, clientId: 'responder', clock },
+    { now: () => Promise.resolve(undefined) },
+    { of: () => Promise.resolve([]) },
+  );
+  let reason: SendFailed['reason'] = 'connection';
+  const send = () => Promise.reject(new SendFailed('not delivered', { reason, outcome: 'failed', attempts: 1 }));
+  let hasLeft = false;
+  callers.of(request as unknown as ReceivedMessage, {} as CachedMessage, send).watch(() => (hasLeft = true));
+  await clock.advance(120_000);
+  reason = 'refused';
+  await clock.advance(34_000);
+  expect(hasLeft).toBe(false);
+  await clock.advance(4000);
+  expect(hasLeft).toBe(true);
 });

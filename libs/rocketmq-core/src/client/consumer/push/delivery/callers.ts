@@ -2,6 +2,7 @@ import { ACCEPTS_CHECKS, isRetryTopic, type MessageQueue, PropertyName, REPLY_CH
 import type { Clock } from '../../../../runtime/index.js';
 import { isSendFailed } from '../../../errors.js';
 import type { QueueSelector, ReceivedMessage, RequestCaller, SendReply } from '../../../message-types.js';
+import { REGISTRATION_MS } from '../../../producer/absent-requesters.js';
 import { createReply } from '../../../producer/reply-properties.js';
 import { ABSTAINED, printCheck, type RequestCheck, type RequestClaim } from '../../../producer/request-check.js';
 import type { BrokerClocks } from './broker-clocks.js';
@@ -17,8 +18,6 @@ const UNSETTLED_MS = 60_000;
 /** Shorter than the 10 s after which a broker reports a silent requester in the same words as a rejection. */
 const CHECK_TIMEOUT_MS = 3000;
 const WATCH_PERIOD_MS = 1000;
-/** Longer than the interval of heartbeats, with which a requester registers at a broker that has restarted. */
-const UNREACHABLE_MAX_MS = 35_000;
 /** The remark for a requester that is connected, but has not accepted a reply. As Java: ReplyMessageProcessor.pushReplyMessage. */
 const REJECTED = /push reply message to .*fail\./;
 /** A message does not name its client library, but the ids of Apache's Go client have zeros where Java puts the hash of its class loader. */
@@ -151,12 +150,17 @@ class Caller implements RequestCaller {
     const { clock, watchers } = this.parts;
     watchers.add(onLeft);
     let confirmedMs = this.repliedMs;
-    const silenceMaxMs = this.acceptsChecks ? Math.min(this.timeoutMs, UNREACHABLE_MAX_MS) : this.timeoutMs;
+    let outageMs = -Infinity;
     const check = async () => {
       const answer = await this.ask({ kind: 'wait' });
       if (!watchers.has(onLeft)) return;
-      if (answer === 'yes') confirmedMs = clock.monotonic();
-      if (answer === 'no' || clock.monotonic() - Math.max(confirmedMs, this.repliedMs) > silenceMaxMs) onLeft();
+      const nowMs = clock.monotonic();
+      if (answer === 'yes') confirmedMs = nowMs;
+      if (answer === 'outage') outageMs = nowMs;
+      const heardMs = Math.max(confirmedMs, this.repliedMs);
+      // A requester can register only at a broker that runs.
+      const isGone = this.acceptsChecks && nowMs - Math.max(heardMs, outageMs) > REGISTRATION_MS;
+      if (answer === 'no' || isGone || nowMs - heardMs > this.timeoutMs) onLeft();
       else timer = clock.after(WATCH_PERIOD_MS, () => void check());
     };
     let timer = clock.after(WATCH_PERIOD_MS, () => void check());
@@ -226,7 +230,7 @@ class Caller implements RequestCaller {
     return isRetryTopic(queue.topic) ? Number(properties.get(PropertyName.FIRST_POP_TIME)) || undefined : storeTimestamp;
   }
 
-  private async ask(check: RequestCheck, responder = this.parts.responder): Promise<'yes' | 'no' | 'unknown'> {
+  private async ask(check: RequestCheck, responder = this.parts.responder): Promise<'yes' | 'no' | 'unknown' | 'outage'> {
     if (!this.acceptsChecks) return 'unknown';
     const { request, send } = this.parts;
     // The requester is connected to the broker of its request. A retry at a broker that does not know it would hide a rejection.
@@ -239,7 +243,9 @@ class Caller implements RequestCaller {
       });
       return 'yes';
     } catch (error) {
-      return isSendFailed(error) && REJECTED.test(error.message) ? 'no' : 'unknown';
+      if (!isSendFailed(error)) return 'unknown';
+      if (REJECTED.test(error.message)) return 'no';
+      return error.reason === 'connection' || error.reason === 'unavailable' ? 'outage' : 'unknown';
     }
   }
 }
