@@ -18,6 +18,7 @@ function poolOf(database) {
 }
 
 const keyEntry = (key, ttlMs, leaseMs = CENTURY) => ({ group: 'billing', key, ttlMs, leaseMs });
+const doneEntry = () => ({ ...keyEntry('done', CENTURY), reply: { produced: 'the reply' } });
 
 /** PostgreSQL stores the long key as its hash when the fingerprint needs a second row. */
 async function fillFingerprints(store) {
@@ -30,7 +31,7 @@ async function sqlKeysOf({ pgAdapter, SqlIdempotencyStore }, pool, changes = [])
   const store = new SqlIdempotencyStore({ adapter: pgAdapter(pool) });
   const schema = [store.createTableSql, ...changes].map((statement) => `${statement};\n`).join('');
   await pool.query(`DROP TABLE IF EXISTS rocketmq_idempotency; ${schema}`);
-  await store.run(keyEntry('done', CENTURY), () => Promise.resolve());
+  await store.run(doneEntry(), () => Promise.resolve());
   await store.run(keyEntry('expired', -1), () => Promise.resolve());
   await fillFingerprints(store);
   return schema + (await insertsOf(pool, 'rocketmq_idempotency'));
@@ -57,7 +58,7 @@ async function redisKeysOf({ RedisIdempotencyStore }) {
   });
   const client = new Redis({ path });
   const store = new RedisIdempotencyStore({ client });
-  await store.run(keyEntry('done', CENTURY), () => Promise.resolve());
+  await store.run(doneEntry(), () => Promise.resolve());
   await fillFingerprints(store);
   const keys = {};
   await store.run(keyEntry('leased', CENTURY), async () => {

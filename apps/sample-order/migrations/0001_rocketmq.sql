@@ -1,4 +1,4 @@
--- The statements of databaseSchema('postgres') of nest-rocketmq.
+-- The statements of databaseSchema('postgres') of nest-rocketmq 0.11.0.
 CREATE TABLE IF NOT EXISTS rocketmq_idempotency (
   consumer_group varchar(255) NOT NULL,
   message_key varchar(1024) NOT NULL,

@@ -1,4 +1,4 @@
-import { ignore } from '../src/instrumentation.js';
+import { ignore, type FaultInjector } from '../src/instrumentation.js';
 import type { TracedStatement } from './traced-statement.js';
 
 /** `start` and `end` surround the listener method, and `enqueue` writes a row of the outbox or of the transaction log. */
@@ -58,6 +58,12 @@ export class Call {
   hasLeaked = false;
   /** The stand-in database cannot undo what the listener has changed. */
   transaction: 'none' | 'real' | 'stand-in' = 'none';
+  /** Whether the call has brought a request to an idempotent listener. */
+  isRepeatableRequest = false;
+  /** Whether the caller of the request gets nothing from this call. */
+  losesReply = false;
+  /** The replies that the call has stored or repeated. Undefined stands for one that was missing. */
+  readonly replies: (string | undefined)[] = [];
   private readonly counts = new Map<StepKind, number>();
   private failures = 0;
   private held: Promise<void> | undefined;
@@ -75,6 +81,12 @@ export class Call {
 
   get hasCrashed(): boolean {
     return this.script?.effect === 'crash' && this.hit !== undefined;
+  }
+
+  /** Called when an idempotent listener receives a request. */
+  beginRequest(): ReturnType<FaultInjector['beginRequest']> {
+    this.isRepeatableRequest = true;
+    return { losesReply: this.losesReply, noteReply: (content) => void this.replies.push(content) };
   }
 
   has(kind: StepKind): boolean {

@@ -1,7 +1,7 @@
 // Lists what the runs of a rehearsal could not check.
 import { ANY_TABLE, CAUSE_ID } from '../src/instrumentation.js';
 import { isRequest, type Delivery } from './rehearsal-delivery.js';
-import { stepsOf, type Plan } from './rehearsal-plans.js';
+import { isRehearsedRequest, stepsOf, type Plan } from './rehearsal-plans.js';
 import type { Omission } from './rehearsal-report.js';
 import type { Setup } from './rehearsal-stage.js';
 
@@ -14,6 +14,7 @@ const UNTESTED_CHECK =
 const UNTESTED_REPEAT =
   'the listener recognizes a duplicate by its message id, and no run has sent its message again with a new id. ' +
   'If a client can repeat its request, make that request twice in act()';
+const UNTESTED_REQUEST = 'faults are not injected into requests, unless their listener is idempotent';
 const UNTESTED_UPSERT =
   'the listener upserts by a field other than _id, so concurrent calls each insert a document unless that field has a unique index. ' +
   'No run has tested that race. Send two messages for the same new document in act()';
@@ -68,8 +69,8 @@ export function blindSpots(deliveries: readonly Delivery[], setup: Setup, perfor
   return [
     ...uncalledListeners(deliveries, setup).map((run) => ({ run, reason: UNCALLED })),
     ...setup.transactionListeners.map((run) => ({ run, reason: UNTESTED_CHECK })),
-    ...deliveries.flatMap(({ name, messages }) =>
-      isRequest(messages) ? { run: name, reason: 'faults are not injected into requests' } : [],
+    ...deliveries.flatMap((delivery) =>
+      isRequest(delivery.messages) && !isRehearsedRequest(delivery) ? { run: delivery.name, reason: UNTESTED_REQUEST } : [],
     ),
     ...setup.untraced.map((run) => ({ run, reason: 'the statements of this client cannot be held or made to fail' })),
     ...untestedReads(deliveries, performed),

@@ -39,12 +39,14 @@ export interface Plan {
 
 export const NO_OVERLAP =
   'the message cannot be handled at the same time as another message or a write of act(), which comes only after this one has been handled';
+const NO_ROLLBACK = "the stand-in database cannot roll back the listener's writes";
 const END: Point = { kind: 'end', nth: 1 };
 const START: Point = { kind: 'start', nth: 1 };
 /** A delivery is paired with this many earlier and later ones, so that the number of plans grows only in proportion to the scenario. */
 const RIVALS_MAX = 30;
 
 const isStatement = ({ kind }: Step) => kind === 'read' || kind === 'write';
+export const isRehearsedRequest = ({ calls }: Delivery): boolean => calls.at(-1)?.isRepeatableRequest === true;
 export const stepsOf = ({ calls }: Delivery): readonly Step[] => calls.at(-1)?.steps ?? [];
 
 /** The first and the last round of a loop stand for all. */
@@ -89,7 +91,7 @@ function failuresOf(delivery: Delivery): Plan[] {
   const [steps, transaction, isRetried] = [withoutRepeats(stepsOf(delivery)), delivery.calls.at(-1)?.transaction, retriesOf(delivery) > 0];
   const plan = (fault: Fault, effect: 'fail' | 'fail after' | 'crash') => (at: Point) => {
     const noRetry = isRetried || effect === 'crash' ? undefined : 'the listener has no retries, so it would give up its message';
-    const obstacle = transaction === 'stand-in' ? "the stand-in database cannot roll back the listener's writes" : noRetry;
+    const obstacle = transaction === 'stand-in' ? NO_ROLLBACK : noRetry;
     return planOf(delivery, fault, { target: delivery.name, effect, at }, obstacle);
   };
   const sends = steps.filter(({ kind }) => kind === 'send');
@@ -161,13 +163,28 @@ function racesOf(delivery: Delivery, position: number, all: readonly Delivery[],
   );
 }
 
+/** A failure would only be sent to the caller, who decides whether to ask again. A crash, however, repeats the request while its caller waits. */
+function plansOfRequest(delivery: Delivery): Plan[] {
+  const { name: target, calls } = delivery;
+  if (!isRehearsedRequest(delivery) || calls.at(-1)?.has('end') !== true) return [];
+  const obstacle = calls.at(-1)?.transaction === 'stand-in' ? NO_ROLLBACK : undefined;
+  const crash = (fault: Fault) => (at: Point) => planOf(delivery, fault, { target, effect: 'crash', at }, obstacle);
+  const steps = withoutRepeats(stepsOf(delivery));
+  return [
+    planOf(delivery, 'redelivered', { target, effect: 'redeliver' }),
+    planOf(delivery, 'concurrent', { target, effect: 'race', rival: target }),
+    ...steps.filter(isStatement).reverse().map(crash('fails-at-statement')),
+    ...steps.filter(({ kind }) => kind === 'send').map(crash('fails-before-send')),
+    crash('fails-at-end')(END),
+  ];
+}
+
 /** @returns every fault that the guarantees of the listeners leave possible */
 export function plansOfDeliveries(all: readonly Delivery[]): Plan[] {
   const senders = sendersIn(all);
   return all.flatMap((delivery, position) => {
     const { name: target, messages, problem } = delivery;
-    // A request is answered once, also with an error, and its sender decides whether to ask again.
-    if (isRequest(messages)) return [];
+    if (isRequest(messages)) return plansOfRequest(delivery);
     const plans = [
       planOf(delivery, 'redelivered', { target, effect: 'redeliver' }),
       ...failuresOf(delivery),

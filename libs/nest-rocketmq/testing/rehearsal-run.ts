@@ -102,12 +102,15 @@ export class RehearsalRun implements FaultInjector {
     const [name, phase] = [this.names.nameOf(listener.name, messages), this.phaseStarts.length - 1];
     const delivery: Delivery = { name, listener, idempotency, messages, handle, phase, calls: [], problem: undefined, hasSucceeded: false };
     this.deliveries.push(delivery);
-    const results = await this.retried(delivery, await this.firstAttempt(delivery));
+    const isRepeated = this.injection?.target === name && isRequest(messages);
+    const results = await this.retried(delivery, await (isRepeated ? this.repeatRequest(delivery) : this.firstAttempt(delivery)));
     delivery.problem = problemOf(results);
     return results;
   }
 
   readonly aroundMethod: FaultInjector['aroundMethod'] = (context, method) => this.tracer.aroundMethod(context, method);
+
+  readonly beginRequest = this.tracer.beginRequest;
 
   readonly aroundSend: FaultInjector['aroundSend'] = (about, send) =>
     this.tracer.aroundSend(about, send).finally(() => {
@@ -124,7 +127,7 @@ export class RehearsalRun implements FaultInjector {
   /** A consumer whose offset was lost also repeats the later messages of an ordered queue. @returns whether this run redelivers a message */
   async redeliver(): Promise<boolean> {
     const { target, deliveries } = this;
-    if (target === undefined || this.injection?.effect !== 'redeliver') return false;
+    if (target === undefined || this.injection?.effect !== 'redeliver' || isRequest(target.messages)) return false;
     const repeated = deliveries.slice(deliveries.indexOf(target)).filter((later) => later === target || areOrdered(target, later));
     for (const delivery of repeated) await this.retried(delivery, await this.attempt(delivery).results);
     return true;
@@ -166,6 +169,14 @@ export class RehearsalRun implements FaultInjector {
     await call.reclaimConnections();
     // A crashed process reports nothing, so the message returns without having used an attempt.
     return script?.effect === 'crash' && call.hit !== undefined ? this.attempt(delivery).results : results;
+  }
+
+  /** The caller is waiting, so the second call follows at once. Only that call replies. */
+  private async repeatRequest(delivery: Delivery): Promise<Results> {
+    const first = this.attempt(delivery, this.scriptFor(delivery.name), 0, true);
+    if (this.injection?.effect !== 'race') await first.results.then(() => first.call.reclaimConnections());
+    const [, results] = await Promise.all([first.results, this.attempt(delivery).results]);
+    return results;
   }
 
   /** Waits until everything has happened that does not depend on the delivery, or until its rival has arrived. */
@@ -248,11 +259,12 @@ export class RehearsalRun implements FaultInjector {
     return results;
   }
 
-  private attempt({ listener: { name }, messages, calls, handle }: Delivery, script?: Script, retry = 0) {
+  private attempt({ listener: { name }, messages, calls, handle }: Delivery, script?: Script, retry = 0, losesReply = false) {
     const { scheduler, pace } = this;
     const [call, startMs] = [new Call(scheduler, name, script), performance.now()];
     const copyOf = (message: Messages[0]) =>
       Object.create(message, { reconsumeTimes: { value: message.reconsumeTimes + retry } }) as Messages[0];
+    call.losesReply = losesReply;
     calls.push(call);
     scheduler.notice(call);
     const results = this.tracer

@@ -94,6 +94,8 @@ export class Tracer {
     return kind === 'transaction' ? sent.finally(() => call.record({ kind: 'enqueue', text: '', tables: [] })) : sent;
   };
 
+  readonly beginRequest: FaultInjector['beginRequest'] = () => this.current?.call.beginRequest();
+
   end(): void {
     this.hasEnded = true;
     for (const restore of this.restores.splice(0).reverse()) restore();

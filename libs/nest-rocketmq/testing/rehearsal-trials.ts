@@ -1,3 +1,4 @@
+import { lacksReply } from './rehearsal-advice.js';
 import type { Delivery } from './rehearsal-delivery.js';
 import { NO_OVERLAP, type Plan } from './rehearsal-plans.js';
 import { rejectionText, type Finding } from './rehearsal-report.js';
@@ -38,6 +39,14 @@ function missOf(plan: Plan, { race, targetCall }: RehearsalRun): string | undefi
   return race?.hasOverlapped === false && needsTwoTransactions(plan) ? ONE_TRANSACTION : undefined;
 }
 
+/** @returns how the calls for one request have disagreed about its reply */
+function replyDifference({ fault }: Plan, run: RehearsalRun): string | undefined {
+  if (fault !== 'redelivered' && fault !== 'concurrent') return undefined;
+  if (lacksReply(run)) return '  the duplicate of the request got AlreadyHandledError instead of the reply';
+  const replies = new Set(run.target?.calls.flatMap(({ replies }) => replies.slice(-1)));
+  return replies.size > 1 ? '  the duplicate of the request got another reply than the first call had produced' : undefined;
+}
+
 /** Performs the runs with a fault, and judges their results. It remembers which calls have turned out to be unable to overlap. */
 export class Trials {
   private readonly successors = new Map<string, readonly string[]>();
@@ -64,6 +73,8 @@ export class Trials {
     if (rejection !== undefined) return { finding: { plan, run, difference: `  ${rejection}` } };
     if (reason !== undefined) return { reason };
     if (run.targetCall?.hasLeaked === true) return { finding: { plan, run, difference: '  a database connection was not released' } };
+    const difference = replyDifference(plan, run);
+    if (difference !== undefined) return { finding: { plan, run, difference } };
     if (snapshot.text === this.parts.expected.text) return {};
     return this.judgeChange(plan, trial);
   }

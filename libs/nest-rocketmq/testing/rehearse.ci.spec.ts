@@ -1,7 +1,15 @@
 import 'reflect-metadata';
 import { Injectable, Logger, type Type } from '@nestjs/common';
 import { Test, type TestingModule } from '@nestjs/testing';
-import { Idempotent, OrderlyListener, RocketMQListener, RocketMQOutbox, RocketMQTemplate, TransactionListener } from '../src/index.js';
+import {
+  AlreadyHandledError,
+  Idempotent,
+  OrderlyListener,
+  RocketMQListener,
+  RocketMQOutbox,
+  RocketMQTemplate,
+  TransactionListener,
+} from '../src/index.js';
 import type { RehearsalTools } from './rehearsal-stage.js';
 import { rehearse, type RehearsalOptions } from './rehearse.js';
 import { RocketMQTestingModule } from './rocketmq-testing.module.js';
@@ -132,6 +140,39 @@ class HasUnstableKey extends Base {
   }
 }
 
+class Quotes extends Base {
+  @Idempotent()
+  @RocketMQListener(loans)
+  lend() {
+    this.shelf.copies -= 1;
+    return Math.random();
+  }
+}
+
+class QuotesAnew extends Base {
+  @Idempotent({ key: () => Math.random() })
+  @RocketMQListener(loans)
+  lend() {
+    return Math.random();
+  }
+}
+
+class QuotesAtLength extends Base {
+  @Idempotent({ replyBytesMax: 1 })
+  @RocketMQListener(loans)
+  lend() {
+    return 'too long';
+  }
+}
+
+class QuotesInSecret extends Base {
+  @Idempotent({ replyBytesMax: 0 })
+  @RocketMQListener(loans)
+  lend() {
+    return 'secret';
+  }
+}
+
 class Correct extends Base {
   @Idempotent()
   @RocketMQListener(loans)
@@ -165,6 +206,29 @@ function scenario(listener: Type, events: string[], more: Partial<RehearsalOptio
 }
 
 beforeAll(() => void Logger.overrideLogger(false));
+
+describe('the rehearsal of a request', () => {
+  const act = (app: TestingModule) => app.get(RocketMQTemplate).sendAndReceive('loans', 'lent', { timeoutMs: 30_000 });
+
+  it('passes an idempotent listener whose first reply is lost', async () => {
+    const { result, runs } = await rehearse(scenario(Quotes, [], { act }));
+    expect([result, runs]).toMatchObject([{ copies: 2 }, ['Quotes.lend#1:redelivered', 'Quotes.lend#1:concurrent']]);
+  });
+
+  it.each([
+    ['QuotesAnew.lend#1:redelivered', QuotesAnew, /got another reply.*The key function must/s],
+    ['QuotesAnew.lend#1:concurrent', QuotesAnew, /got another reply.*The key function must/s],
+    ['QuotesAtLength.lend#1:redelivered', QuotesAtLength, /got AlreadyHandledError.*raise replyBytesMax/s],
+    ['QuotesInSecret.lend#1:redelivered', QuotesInSecret, /its caller has to handle AlreadyHandledError/],
+  ])('finds the mistake in the run %s', async (only, listener, report) => {
+    await expect(rehearse(scenario(listener, [], { only, act }))).rejects.toThrow(report);
+  });
+
+  it('passes a listener that stores no replies if its caller expects that', async () => {
+    const expecting = (app: TestingModule) => act(app).catch((error: unknown) => expect(error).toBeInstanceOf(AlreadyHandledError));
+    expect((await rehearse(scenario(QuotesInSecret, [], { act: expecting }))).runs).toHaveLength(2);
+  });
+});
 
 describe('rehearse', () => {
   it('names the listener, the message, the fault, the difference, the remedy and the run', async () => {

@@ -23,7 +23,7 @@ describe('the order service on PostgreSQL', () => {
 
   it('migrates once when several processes start together', async () => {
     const databases = await Promise.all([1, 2, 3].map(() => Database.postgres(postgres.url)));
-    expect(await databases[0]?.queries.execute('SELECT FROM drizzle.__drizzle_migrations')).toMatchObject({ rowCount: 4 });
+    expect(await databases[0]?.queries.execute('SELECT FROM drizzle.__drizzle_migrations')).toMatchObject({ rowCount: 5 });
     await Promise.all(databases.map((database) => database.onApplicationShutdown()));
   });
 

@@ -13,6 +13,11 @@ export class HandlerTimeoutError extends Error {
   }
 }
 
+/** An idempotent listener has already handled the request, so its work is done, but there is no stored reply to repeat. */
+export class AlreadyHandledError extends Error {
+  override readonly name = 'AlreadyHandledError';
+}
+
 /** A listener lacks a setting or has an invalid one. Thrown at start, before any listener consumes. */
 export class ListenerConfigurationError extends Error {
   override readonly name = 'ListenerConfigurationError';

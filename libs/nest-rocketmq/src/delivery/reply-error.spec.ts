@@ -49,9 +49,10 @@ describe('errorOfReply', () => {
   });
 
   it('makes an RpcException of an error, whatever its body is', () => {
-    expect(errorOfReply(reply('{"status":"error","message":"m"}'))?.getError()).toEqual({ status: 'error', message: 'm' });
-    expect(errorOfReply(reply('no json'))?.getError()).toBe('no json');
-    expect(errorOfReply(reply('7'))?.getError()).toBe('7');
+    const contentOf = (body: string) => (errorOfReply(reply(body)) as RpcException).getError();
+    expect(contentOf('{"status":"error","message":"m"}')).toEqual({ status: 'error', message: 'm' });
+    expect(contentOf('no json')).toBe('no json');
+    expect(contentOf('7')).toBe('7');
   });
 
   it('finds none in a result', () => {

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isNativeError } from 'node:util/types';
 import { RpcException } from '../compat/microservices.js';
 import type { ReplyMessage } from 'rocketmq-core/client';
+import { AlreadyHandledError } from '../common/errors.js';
 import type { CallState } from '../listener/call-state.js';
 import { queryErrorText, withoutQuotedValues } from '../common/query-errors.js';
 
@@ -19,15 +20,30 @@ export interface ReplyError {
 /** What Nest's own filter makes of every error that is not an RpcException. */
 export const INTERNAL_ERROR: ReplyError = { status: 'error', message: 'Internal server error' };
 
+const ALREADY_HANDLED = {
+  status: 'error',
+  code: 'ROCKETMQ_ALREADY_HANDLED',
+  message: 'the request has already been handled and its work is done, but its reply was not stored',
+} satisfies ReplyError;
+
+export const alreadyHandledException = (): Error => new RpcException({ ...ALREADY_HANDLED });
+
+/** The error has no code and is not an RpcException. A handler that passes it on would otherwise tell its caller that its own work is done. */
+const alreadyHandledIn = (error: unknown): Error | undefined =>
+  (Object(error) as Partial<ReplyError>).code === ALREADY_HANDLED.code ? new AlreadyHandledError(ALREADY_HANDLED.message) : undefined;
+
 /** The error in a reply; undefined for a reply with a result. */
-export function errorOfReply({ body, properties }: Pick<ReplyMessage, 'body' | 'properties'>): RpcException | undefined {
+export function errorOfReply({ body, properties }: Pick<ReplyMessage, 'body' | 'properties'>): Error | undefined {
   if (!properties.has(ERROR_PROPERTY)) return undefined;
-  return new RpcException(parsed(body));
+  const error = parsed(body);
+  return alreadyHandledIn(error) ?? new RpcException(error);
 }
 
 /** The error in a reply, as a client of Nest's own transports gets it; undefined for a reply with a result. */
 export function nestErrorOfReply({ body, properties }: Pick<ReplyMessage, 'body' | 'properties'>): { readonly error: unknown } | undefined {
-  return properties.has(ERROR_PROPERTY) ? { error: JSON.parse(body.toString('utf8')) } : undefined;
+  if (!properties.has(ERROR_PROPERTY)) return undefined;
+  const error: unknown = JSON.parse(body.toString('utf8'));
+  return { error: alreadyHandledIn(error) ?? error };
 }
 
 function parsed(body: Buffer): object | string {

@@ -9,6 +9,7 @@ import { assertCopy } from './suspect-keys.js';
 const REMEMBERED_MAX = 10_000;
 const TURN_PAUSE_MS = 100;
 const TURN_TIMEOUT_MS = 10_000;
+const REQUEST_PAUSE_MAX_MS = 500;
 
 const pauseAfter = (waitedMs: number) => Math.max(TURN_PAUSE_MS, Math.round(waitedMs / 4));
 
@@ -66,7 +67,7 @@ export class CheckedStore implements IdempotencyStore {
   }
 
   private async examine(entry: IdempotencyEntry, work: () => Promise<void>, first: IdempotencyResult): Promise<IdempotencyResult> {
-    const result = await this.runInTurn(entry, work, first);
+    const result = await (entry.reply ? this.runForCaller(entry, work, first) : this.runInTurn(entry, work, first));
     if (result !== 'done') return result;
     const { fingerprint, ...plain } = entry;
     if (fingerprint !== undefined) {
@@ -94,12 +95,26 @@ export class CheckedStore implements IdempotencyStore {
     }
   }
 
+  /** A redelivery would come too late for the caller of a request, so the request waits for the running call as long as its caller does. */
+  private async runForCaller(entry: IdempotencyEntry, work: () => Promise<void>, first: IdempotencyResult): Promise<IdempotencyResult> {
+    const { clock } = this.connection;
+    const { timeoutMs = 0, signal } = entry.reply ?? {};
+    const sinceMs = clock.monotonic();
+    for (let result = first; ; result = await this.runInStore(entry, work)) {
+      const waitedMs = clock.monotonic() - sinceMs;
+      if (result === 'ran' || result === 'done' || waitedMs >= timeoutMs) return result;
+      await sleep(clock, Math.min(pauseAfter(waitedMs), REQUEST_PAUSE_MAX_MS), signal);
+    }
+  }
+
   private async differsFromHolder(entry: IdempotencyEntry): Promise<boolean> {
     if (entry.fingerprint === undefined || this.store.fingerprintOf === undefined) return false;
     return (await this.store.fingerprintOf(entry)) !== entry.fingerprint;
   }
 
   private runInStore(entry: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult> {
+    // The reply that an earlier look has found may belong to another message with the same id.
+    if (entry.reply !== undefined) entry.reply.stored = undefined;
     const needsMemory = entry.fingerprint !== undefined && this.store.fingerprintOf === undefined;
     if (!needsMemory) return this.runConfirmed(entry, work);
     let hasRun = false;

@@ -23,6 +23,7 @@ export class KeyedCall {
   constructor(
     private readonly context: RocketMQContext,
     private readonly handler: () => Promise<unknown>,
+    private readonly reply?: { produced: string | undefined },
   ) {}
 
   /** The work for the store. @param transaction passed by a store that runs the work in a database transaction */
@@ -38,6 +39,7 @@ export class KeyedCall {
     if (isOutcome(verdict) && verdict.kind !== 'ack') throw new NotHandled(verdict);
     // The filter or the interceptor decides what becomes of the message, but the work is still half done.
     if (transaction !== undefined && kind === 'recovered') throw new NotHandled(value);
+    if (this.reply !== undefined) this.reply.produced = await context.callState.response?.recorder?.textOf(value);
     // A handler that obeys its signal returns without finishing. With the key stored, the next delivery would be skipped.
     if (context.callState.isSignalRead) context.getSignal().throwIfAborted();
   };

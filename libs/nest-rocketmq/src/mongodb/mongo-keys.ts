@@ -19,6 +19,7 @@ export interface KeyRow {
   readonly _id: string;
   readonly expiresAt: Date;
   readonly fingerprint?: string | null;
+  readonly reply?: string | null;
   readonly token?: string;
   readonly leftMs?: number;
 }
@@ -77,7 +78,9 @@ export class MongoKeys implements BatchStore {
 
   async readKeys(group: string, keys: readonly string[]): ReturnType<ReadKeys> {
     const byId = new Map(keys.map((key) => [idOf(group, key), key]));
-    const rows = await this.server.run((options) => this.rows.find({ _id: { $in: [...byId.keys()] }, token: null }, options).toArray());
+    const rows = await this.server.run((options) =>
+      this.rows.find({ _id: { $in: [...byId.keys()] }, token: null }, { ...options, projection: { reply: 0 } }).toArray(),
+    );
     return new Map(rows.map(({ _id, fingerprint }) => [byId.get(_id) as string, fingerprint ?? undefined]));
   }
 
@@ -122,7 +125,12 @@ export class MongoKeys implements BatchStore {
     const nowMs = this.server.clock.now();
     const isDone = (row: KeyRow | undefined) => row !== undefined && row.token === undefined && row.expiresAt.getTime() > nowMs;
     const fresh = entries.filter((entry) => !idsOf(entry).some((id) => isDone(found.get(id))));
-    if (fresh.length === 0 && entries.length > 0) return 'done';
+    // Only a single message can have a reply.
+    const [first] = entries;
+    if (fresh.length === 0 && first !== undefined) {
+      if (first.reply !== undefined) first.reply.stored = found.get(idOf(first.group, first.key))?.reply ?? undefined;
+      return 'done';
+    }
     const rows = fresh.flatMap((entry) =>
       idsOf(entry).map((_id) => ({ _id, fingerprint: entry.fingerprint, expiresAt: dateAfter(nowMs, entry.ttlMs) })),
     );
@@ -137,8 +145,13 @@ export class MongoKeys implements BatchStore {
       });
     };
     const claim = rows.length > 0 ? insert : undefined;
-    await this.runner.run((transaction) => work(new Set(fresh), transaction), { share, isolationLevel, claim, isListener: true });
+    const conclude = first?.reply && ((options: Document) => this.saveReply(first, options));
+    await this.runner.run((transaction) => work(new Set(fresh), transaction), { share, isolationLevel, claim, conclude, isListener: true });
     return 'ran';
+  }
+
+  private async saveReply({ group, key, reply }: IdempotencyEntry, options: Document): Promise<void> {
+    if (reply?.produced !== undefined) await this.rows.updateOne({ _id: idOf(group, key) }, { $set: { reply: reply.produced } }, options);
   }
 
   /** Each step is one atomic update on the server's clock, so a lease needs no transaction. */
@@ -148,7 +161,7 @@ export class MongoKeys implements BatchStore {
     const own = { _id: '$_id', fingerprint: literal(entry.fingerprint) };
     const isFree = { $or: [{ $lte: ['$expiresAt', '$$NOW'] }, { $eq: ['$token', token] }] };
     const take = [{ $replaceWith: { $cond: [isFree, { ...own, token, expiresAt: inMs(entry.leaseMs) }, '$$ROOT'] } }];
-    const projection = { token: 1, leftMs: { $subtract: ['$expiresAt', '$$NOW'] } };
+    const projection = { token: 1, reply: 1, leftMs: { $subtract: ['$expiresAt', '$$NOW'] } };
     const release = async (options: Document) => void (await rows.deleteMany({ _id: { $in: ids }, token }, options));
     const acquire = async (options: Document): Promise<LeaseResult> => {
       if (ids.some((id) => this.running.has(id))) return 'in progress';
@@ -156,12 +169,14 @@ export class MongoKeys implements BatchStore {
         const row = await updateAndGet(rows, _id, take, { ...options, projection, upsert: true });
         if (row?.token === token) continue;
         if (_id !== ids[0]) await release(options);
+        if (entry.reply !== undefined) entry.reply.stored = row?.reply ?? undefined;
         return row?.token === undefined ? 'done' : { leaseLeftMs: Math.max(1, Number(row.leftMs)) };
       }
       return 'acquired';
     };
     const finish = async (options: Document) => {
-      const done = [{ $replaceWith: { ...own, expiresAt: inMs(entry.ttlMs) } }];
+      const text = entry.reply?.produced;
+      const done = [{ $replaceWith: { ...own, ...(text !== undefined && { reply: literal(text) }), expiresAt: inMs(entry.ttlMs) } }];
       for (const _id of ids) await rows.updateOne({ _id }, done, { ...options, upsert: true });
     };
     return { acquire: () => server.run(acquire), finish: () => server.run(finish), release: () => server.run(release) };

@@ -42,6 +42,8 @@ interface RunOptions extends DatabaseTransactionOptions {
   readonly isListener?: boolean;
   readonly share?: ListenerShare | undefined;
   readonly claim?: ((options: Document) => Promise<unknown>) | undefined;
+  /** Runs in the transaction when the work has succeeded. */
+  readonly conclude?: ((options: Document) => Promise<unknown>) | undefined;
 }
 
 type Work<T> = (transaction: MongoTransaction) => PromiseLike<T>;
@@ -153,7 +155,7 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
 
   private async complete<T>(transaction: MongoTransaction, work: Work<T>, options: RunOptions): Promise<T> {
     const { outbox, aroundWork, connectionTimeoutMs, transactionTimeoutMs } = this.parts;
-    const { signal, claim, timeoutMs = transactionTimeoutMs } = options;
+    const { signal, claim, conclude, timeoutMs = transactionTimeoutMs } = options;
     const { state, remote } = transaction;
     const late = `the transaction did not finish within ${timeoutMs} ms. Raise transactionTimeoutMs if it needs more time`;
     const timer = this.server.clock.after(timeoutMs, () => transaction.abort(new TransactionEndedError(late)), 'timeout');
@@ -162,6 +164,7 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
     try {
       const result = await transaction.run(() => aroundWork(async () => work(transaction)), connectionTimeoutMs);
       const { messages } = transaction;
+      if (conclude !== undefined) await remote.send(() => conclude(remote.options));
       await remote.send(() => outbox.insert(messages, remote.options, claim !== undefined || !remote.isBlank));
       transaction.hasSentCommit = true;
       await remote.commit(connectionTimeoutMs);

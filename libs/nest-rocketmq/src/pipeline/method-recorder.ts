@@ -1,7 +1,7 @@
 // Records what the method of a listener and its pipes have produced, before an interceptor or one of Nest's filters replaces it.
 import { Inject, Optional, UseInterceptors, type NestInterceptor } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
-import { finalize, tap, type Observable } from 'rxjs';
+import { EMPTY, finalize, tap, type Observable } from 'rxjs';
 import type { CallState } from '../listener/call-state.js';
 import { withForeignRefusals } from '../listener/foreign-refusal.js';
 import { isOutcome, outcomeIn } from '../listener/outcome.js';
@@ -60,6 +60,8 @@ export const methodRecorder: NestInterceptor = {
     const context: unknown = execution.getArgByIndex(1);
     if (!isRocketMQContext(context)) return next.handle();
     const { callState: state } = context;
+    // The method of a duplicate must not run, even with a copy of Nest whose stages are not recorded.
+    if (state.guardCheck !== undefined) return EMPTY;
     const { transaction } = state;
     state.beginMethod();
     const observer = new MethodObserver(state);

@@ -5,7 +5,7 @@ import type { ExternalContextCreator } from '@nestjs/core';
 import { GuardsConsumer } from '@nestjs/core/guards/guards-consumer.js';
 import { InterceptorsConsumer } from '@nestjs/core/interceptors/interceptors-consumer.js';
 import { PipesConsumer } from '@nestjs/core/pipes/pipes-consumer.js';
-import { isObservable, of, tap } from 'rxjs';
+import { EMPTY, isObservable, of, tap } from 'rxjs';
 import { CallState } from '../listener/call-state.js';
 import { isThrownRefusal } from '../listener/outcome.js';
 import { isRocketMQContext } from '../listener/rocketmq.context.js';
@@ -66,6 +66,10 @@ function recordStages(guards: GuardsConsumer, interceptors: InterceptorsConsumer
   };
   interceptors.intercept = function (chain, args, ...rest) {
     const state = stateIn(args);
+    if (state?.guardCheck !== undefined) {
+      state.guardCheck.hasPassed = true;
+      return Promise.resolve(EMPTY);
+    }
     return intercept.call(this, state === undefined ? chain : recordedChain(chain, state), args, ...rest);
   };
   pipes.applyPipes = function (...given) {

@@ -6,6 +6,7 @@ import { BACKEND_TOKEN } from '../../src/rocketmq.tokens.js';
 import { auditContract } from './audit.suite.js';
 import { joinedSendsContract } from './joined-sends.suite.js';
 import { keysContract, leasedCallsContract } from './keys.suite.js';
+import { repliesContract } from './replies.suite.js';
 import { stageOf, type OpenBackend, type StartStage } from './stage.js';
 
 const refusal = new Error('out of stock');
@@ -70,6 +71,7 @@ export function backendContract(open: OpenBackend): void {
   describe('its transactions', () => transactionsContract(start));
   describe('its idempotency keys', () => keysContract(start));
   describe('its listeners with transaction: false', () => leasedCallsContract(start));
+  describe('its replies', () => repliesContract(start));
   describe('its sends in a transaction', () => joinedSendsContract(start));
   describe('its audit', () => auditContract(start));
   describe('its transaction log', () => decisionsContract(start));

@@ -17,6 +17,8 @@ interface Handled {
 }
 
 const ENTRIES_MAX = 100_000;
+/** Beyond this total length, the oldest replies are forgotten, but not their keys. */
+const REPLIES_LENGTH_MAX = 64 * 1024 * 1024;
 
 /**
  * Remembers handled messages in the memory of this process. After a restart, and in other processes, a message may be handled again. For tests, and
@@ -25,6 +27,9 @@ const ENTRIES_MAX = 100_000;
 export class MemoryIdempotencyStore implements IdempotencyStore {
   /** By group and key. An entry is undefined while its message is being handled. */
   private readonly entries = new Map<string, Handled | undefined>();
+  /** By group and key, the oldest first. */
+  private readonly replies = new Map<string, string>();
+  private repliesLength = 0;
   private readonly entriesMax: number;
   private readonly clock: Clock;
 
@@ -37,13 +42,17 @@ export class MemoryIdempotencyStore implements IdempotencyStore {
     return this.entries.size;
   }
 
-  async run({ group, key, ttlMs, fingerprint }: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult> {
+  async run({ group, key, ttlMs, fingerprint, reply }: IdempotencyEntry, work: () => Promise<void>): Promise<IdempotencyResult> {
     const id = JSON.stringify([group, key]);
     if (this.entries.has(id)) {
       const forgottenAt = this.entries.get(id)?.forgottenAt;
       // Without a lease: the delivery that handles the key runs in this process.
       if (forgottenAt === undefined) return 'in progress';
-      if (forgottenAt > this.clock.monotonic()) return 'done';
+      if (forgottenAt > this.clock.monotonic()) {
+        if (reply !== undefined) reply.stored = this.replies.get(id);
+        return 'done';
+      }
+      this.forgetReply(id);
     }
     this.entries.set(id, undefined);
     try {
@@ -53,6 +62,7 @@ export class MemoryIdempotencyStore implements IdempotencyStore {
       throw error;
     }
     this.remember(id, { forgottenAt: this.clock.monotonic() + ttlMs, fingerprint });
+    if (reply?.produced !== undefined) this.rememberReply(id, reply.produced);
     this.forget();
     return 'ran';
   }
@@ -90,7 +100,23 @@ export class MemoryIdempotencyStore implements IdempotencyStore {
   private forget(): void {
     for (const [id, handled] of this.entries) {
       if (this.entries.size <= this.entriesMax) return;
-      if (handled !== undefined) this.entries.delete(id);
+      if (handled === undefined) continue;
+      this.entries.delete(id);
+      this.forgetReply(id);
     }
+  }
+
+  private rememberReply(id: string, text: string): void {
+    this.replies.set(id, text);
+    this.repliesLength += text.length;
+    for (const oldest of this.replies.keys()) {
+      if (this.repliesLength <= REPLIES_LENGTH_MAX) return;
+      this.forgetReply(oldest);
+    }
+  }
+
+  private forgetReply(id: string): void {
+    this.repliesLength -= this.replies.get(id)?.length ?? 0;
+    this.replies.delete(id);
   }
 }

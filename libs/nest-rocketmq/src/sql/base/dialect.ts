@@ -40,7 +40,7 @@ export interface LeaseRow extends KeyEntry {
   readonly leaseMs: number;
 }
 
-export interface KeySql extends TableSql {
+export interface KeySql extends TableSql, ReplySql {
   /**
    * Inserts the keys in the order of the entries.
    * @param entries at least one, with distinct keys and the same group and `ttlMs`
@@ -57,6 +57,18 @@ export interface KeySql extends TableSql {
    */
   lease(query: Query, row: LeaseRow): Promise<'acquired' | 'done' | { readonly leaseLeftMs: number }>;
   endLease(query: Query, row: LeaseRow): Promise<void>;
+}
+
+/** The statements for the replies that are stored with keys. */
+export interface ReplySql {
+  /** The statement that adds the column for replies to the table of an earlier release. */
+  readonly addReplyColumn: string;
+  /** @returns a name of the table that does not depend on the search path, or undefined if the table has no column for replies */
+  replyTable(query: Query): Promise<string | undefined>;
+  /** Adds the reply to a key that this transaction has claimed. @param table the result of `replyTable` */
+  saveReply(query: Query, table: string, entry: KeyEntry, reply: string): Promise<void>;
+  /** Returns the reply of a key that is done. A claim does not clear the column, so the reply of an expired claim must be told apart. */
+  readReply(query: Query, table: string, entry: KeyEntry): Promise<string | undefined>;
 }
 
 export type Decision = 'commit' | 'rollback';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { rowsOf, type Query } from '../base/database-adapter.js';
-import type { KeyClaim, KeyEntry, KeySql } from '../base/dialect.js';
+import { textOf, type KeyClaim, type KeyEntry, type KeySql, type ReplySql } from '../base/dialect.js';
 import {
   asciiOf,
   BINARY_ID,
@@ -72,6 +72,40 @@ function leasesIn(table: string): Pick<KeySql, 'lease' | 'endLease'> {
   };
 }
 
+const OWNER_LENGTH = 36;
+
+/** The column holds the owner of the claim, padded to its full length, and then the reply. */
+function repliesIn(table: string): ReplySql {
+  const [name, schema] = table.split('.').reverse();
+  const hasColumn = `SELECT 1 AS one FROM information_schema.columns
+    WHERE table_schema = ${schema === undefined ? 'DATABASE()' : `'${schema}'`} AND table_name = '${name}' AND column_name = 'reply'`;
+  const owner = `CAST(RPAD(owner, ${OWNER_LENGTH}, ' ') AS BINARY)`;
+  let isFound = false;
+  // A migration may have been reverted.
+  const forget = (error: unknown) => {
+    isFound = false;
+    throw error;
+  };
+  return {
+    addReplyColumn: `ALTER TABLE ${table} ADD COLUMN reply mediumblob`,
+    async replyTable(query) {
+      isFound ||= rowsOf(await query(hasColumn)).length > 0;
+      return isFound ? table : undefined;
+    },
+    async saveReply(query, _, { group, key }, reply) {
+      const save = `UPDATE ${table} SET reply = CONCAT(${owner}, CAST(? AS BINARY)) WHERE id = ?`;
+      await query(save, [Buffer.from(reply), hashOf(group, key)]).then(undefined, forget);
+    },
+    async readReply(query, _, { group, key }) {
+      // A locking read sees the latest commit, whatever the snapshot of this transaction is.
+      const read = `SELECT SUBSTRING(reply, ${OWNER_LENGTH + 1}) AS reply FROM ${table}
+        WHERE id = ? AND LEFT(reply, ${OWNER_LENGTH}) = ${owner} LOCK IN SHARE MODE`;
+      const [row] = rowsOf<{ reply: string | Uint8Array }>(await query(read, [hashOf(group, key)]).then(undefined, forget), 'reply');
+      return row && textOf(row.reply);
+    },
+  };
+}
+
 export function keys(table: string): KeySql {
   const claimed = `FROM ${table} WHERE id = ? AND owner = ?`;
   function claimOf({ id, owner }: KeyRow): KeyClaim {
@@ -85,7 +119,7 @@ export function keys(table: string): KeySql {
     };
   }
   return {
-    schema: [expiringTable(table, 'id binary(32) PRIMARY KEY', 'owner char(36) CHARACTER SET ascii NOT NULL')],
+    schema: [expiringTable(table, 'id binary(32) PRIMARY KEY', 'owner char(36) CHARACTER SET ascii NOT NULL', 'reply mediumblob')],
     probe: `SELECT id, owner, expires_at FROM ${table} LIMIT 0`,
     purge: purgeOf(table),
     async fingerprintOf(query, { group, key, ttlMs, fingerprint }) {
@@ -104,6 +138,7 @@ export function keys(table: string): KeySql {
       return new Map(rows.map((row) => [byId.get(hexIdOf(row)) as string, fingerprintIn(row.owner)]));
     },
     ...leasesIn(table),
+    ...repliesIn(table),
     async claim(query, entries) {
       const rows = entries.map(({ group, key, fingerprint }) => ({ id: hashOf(group, key), owner: newOwner(fingerprint) }));
       const taken = await take(query, table, rows, micros(entries[0]?.ttlMs ?? 0));

@@ -1,7 +1,7 @@
 // The table is a format: during a deployment, two versions of this package use it together.
 import { createHash } from 'node:crypto';
 import { rowsOf, type Query } from '../base/database-adapter.js';
-import type { KeyClaim, KeyEntry, KeySql, SearchPath } from '../base/dialect.js';
+import type { KeyClaim, KeyEntry, KeySql, ReplySql, SearchPath } from '../base/dialect.js';
 import { createIndex, inMs, purgeOf } from './postgres-sql.js';
 
 const KEY_LENGTH_MAX = 1024;
@@ -194,6 +194,42 @@ function leasesIn(table: string, confirm: Confirm, copies?: CopyCheck): Pick<Key
   };
 }
 
+const REPLY_TABLE = `SELECT format('%I.%I', nspname, relname) AS name FROM pg_attribute
+  JOIN pg_class ON pg_class.oid = attrelid JOIN pg_namespace AS space ON space.oid = relnamespace
+  WHERE attrelid = to_regclass($1::text) AND attname = 'reply' AND NOT attisdropped`;
+
+/** The column holds the time at which the claim expires, a space and the reply. The key cannot be claimed again before that time. */
+function repliesIn(table: string): ReplySql {
+  const ofKey = 'WHERE consumer_group = $1::text AND message_key = $2::text';
+  const isCurrent = `split_part(reply, ' ', 1)::numeric > extract(epoch FROM now())`;
+  let found: string | undefined;
+  // A migration may have been reverted.
+  const forget = (error: unknown) => {
+    found = undefined;
+    throw error;
+  };
+  return {
+    addReplyColumn: `ALTER TABLE ${table} ADD COLUMN IF NOT EXISTS reply text`,
+    async replyTable(query) {
+      const name = found ?? rowsOf<{ name: string }>(await query(REPLY_TABLE, [table]), 'name')[0]?.name;
+      // Without a schema, the name may lead to the table of another tenant in each transaction.
+      if (table.includes('.')) found = name;
+      return name;
+    },
+    async saveReply(query, name, { group, key }, reply) {
+      await query(`UPDATE ${name} SET reply = ${CLAIM_TIME} || ' ' || $3::text ${ofKey}`, [group, storedKey(key), reply]).then(
+        undefined,
+        forget,
+      );
+    },
+    async readReply(query, name, { group, key }) {
+      const read = `SELECT CASE WHEN ${isCurrent} THEN reply END AS reply FROM ${name} ${ofKey}`;
+      const text = rowsOf<{ reply: string | null }>(await query(read, [group, storedKey(key)]).then(undefined, forget), 'reply')[0]?.reply;
+      return text?.slice(text.indexOf(' ') + 1);
+    },
+  };
+}
+
 export function keys(table: string, searchPath?: SearchPath): KeySql {
   const copies = searchPath && copyCheck(table, searchPath);
   const [insert, confirm] = [inserter(table, copies), returningProof(table)];
@@ -205,6 +241,7 @@ export function keys(table: string, searchPath?: SearchPath): KeySql {
   message_key varchar(${KEY_LENGTH_MAX}) NOT NULL,
   expires_at timestamptz NOT NULL,
   fingerprint text,
+  reply text,
   PRIMARY KEY (consumer_group, message_key)
 )`,
       `${createIndex(table, 'by_expiry')} (expires_at)`,
@@ -214,6 +251,7 @@ export function keys(table: string, searchPath?: SearchPath): KeySql {
     fingerprintOf: fingerprintsIn(table),
     read: readerOf(table),
     ...leasesIn(table, confirm, copies),
+    ...repliesIn(table),
     async claim(query, entries) {
       const group = entries[0]?.group;
       const { wanted, inserted } = await insert(query, entries);

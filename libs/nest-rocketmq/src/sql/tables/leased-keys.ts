@@ -7,6 +7,7 @@ import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
 import type { Query } from '../base/database-adapter.js';
 import type { KeySql, LeaseRow } from '../base/dialect.js';
 import type { TransactionRunner } from '../runner/transaction-runner.js';
+import { loadReply, replySaver } from './key-replies.js';
 
 const ATTEMPTS = 5;
 
@@ -69,11 +70,14 @@ export class LeasedKeys<Tx> implements BatchStore {
       });
     const take = async (query: Query, row: LeaseRow) => {
       const result = await this.sql.lease(query, row);
+      if (result === 'done') await loadReply(query, this.sql, entry);
       if (result !== 'acquired') throw new NotAcquired(result);
     };
     const record = async (query: Query, row: LeaseRow) => {
       await this.sql.endLease(query, row);
-      await this.sql.claim(query, [row]);
+      const [claim] = await this.sql.claim(query, [row]);
+      // If another call has recorded the key meanwhile, its reply stays.
+      if (claim !== undefined && row === own) await (await replySaver(query, this.sql, entry))?.(query);
     };
     return {
       acquire: () => inTurn(() => forEachRow(take).then((): LeaseResult => 'acquired', refusalIn)),

@@ -27,6 +27,7 @@ interface Tools {
   readonly transaction: (work: (run: Run) => Promise<void>) => Promise<unknown>;
   readonly database: RocketMQDatabase<unknown>;
   readonly send: (topic: 'deposits' | 'refunds', amount: number) => Promise<unknown>;
+  readonly request: (amount: number) => Promise<unknown>;
   /** Takes an in-memory mutex. @returns the function that releases it */
   readonly lock: () => Promise<() => void>;
 }
@@ -212,7 +213,15 @@ function rehearseCode(library: Library, code: Code, options: Pick<RehearsalOptio
       const app = await Test.createTestingModule({ imports, providers: [Wallets] }).compile();
       const { run, transactions } = library.ordinary;
       const send: Tools['send'] = (topic, amount) => app.get(RocketMQTemplate).send(topic, amount);
-      tools = { run, transaction: transactions[0] as Tools['transaction'], database: app.get(RocketMQDatabase), send, lock: mutex() };
+      const request = (amount: number) => app.get(RocketMQTemplate).sendAndReceive('deposits', amount, { timeoutMs: 30_000 });
+      tools = {
+        run,
+        transaction: transactions[0] as Tools['transaction'],
+        database: app.get(RocketMQDatabase),
+        send,
+        request,
+        lock: mutex(),
+      };
       app.useLogger(false);
       return app.init();
     },
@@ -230,6 +239,16 @@ function describeJudgements(library: () => Library): void {
     const only = 'Wallets.deposit#2:interleaved';
     await expect(rehearseCode(library(), code, { only })).rejects.toThrow('were handled out of order');
     expect((await rehearseCode(library(), code, { only, skip: ({ fault }) => fault === 'overtaken' })).runs).toEqual([only]);
+  });
+
+  it('crashes the handler of a request at each step, and finds the write that does not commit with its reply', async () => {
+    const act: Code['act'] = ({ request }) => request(10);
+    const { runs } = await rehearseCode(library(), { act }, {});
+    expect(runs).toEqual(['redelivered', 'concurrent', 'fails-at-statement', 'fails-at-end'].map((fault) => `Wallets.deposit#1:${fault}`));
+    const deposit: Code['deposit'] = (tools, amount) => tools.database.outside(() => increment(tools, amount));
+    await expect(rehearseCode(library(), { act, deposit }, { only: 'Wallets.deposit#1:fails-at-end' })).rejects.toThrow(
+      'was redelivered after a crash, and the result changed:\n  result.balance is 120 instead of 110',
+    );
   });
 
   it('injects no failure into a direct send that follows a complete operation with the outbox', async () => {

@@ -1,0 +1,1 @@
+ALTER TABLE rocketmq_idempotency ADD COLUMN IF NOT EXISTS reply text;
