@@ -8,7 +8,7 @@ interface Startable {
 
 /**
  * The groups of a batch share their heartbeats. Apache's broker creates and saves each new group and its retry topic before it answers a heartbeat,
- * so a batch must be small enough for the timeout of one request (ClientManageProcessor.heartBeat).
+ * so a batch must be small enough for the time that the client allows a heartbeat (ClientManageProcessor.heartBeat).
  */
 const BATCH_SIZE = 32;
 

@@ -1,12 +1,10 @@
-import { messageOf, OperationFailed } from '../../base/index.js';
-import type { MessageQueue } from '../../protocol/index.js';
+import { OperationFailed } from '../../base/index.js';
 import type { Clock } from '../../runtime/index.js';
 import type { ConsumeFromWhere } from '../config/consumer-options.js';
 import type { BrokerCalls } from '../instance/calls.js';
 import type { ConsumerMembership } from '../instance/membership.js';
 import type { RouteFinder } from '../instance/route-finder.js';
 import type { RouteTable } from '../instance/route-table.js';
-import { queueText } from '../message-queues.js';
 import type { GroupOffsets } from '../offsets/group-offsets.js';
 import { ProblemTable } from '../problems/problem-table.js';
 import { checkFilters, type FilterCheckParts } from './filter-check.js';
@@ -15,8 +13,9 @@ import { GroupPeers } from './members/group-peers.js';
 import { warnOfOldMessages } from './old-messages.js';
 import { outlastHeldPops } from './pop/pop-filter.js';
 import { ShutdownTime } from './shutdown-time.js';
-import { DEFAULT_START_AGE_MS, FirstQueues, storeStart } from './start-position.js';
+import { DEFAULT_START_AGE_MS, FirstQueues } from './start-position.js';
 import type { Subscription } from './subscription-table.js';
+import { storeTopicStart } from './topic-start.js';
 
 interface LifecycleParts extends Omit<FilterCheckParts, 'group' | 'timeoutMs'> {
   readonly settings: {
@@ -149,24 +148,16 @@ export class ConsumerLifecycle {
 
   /**
    * Stores where the group starts in the queues of these topics. Queues are taken in the background, or by another member, or after a restart.
-   * A broker that does not answer does not prevent the start.
    * @param nowMs the time from which the default of `consumeTimestamp` counts
+   * @throws OperationFailed
    */
   async storeStarts(topics: readonly string[], offsets: GroupOffsets, nowMs: number): Promise<void> {
     const { settings, table, calls, callTimeoutMs: timeoutMs, clock, logger } = this.parts;
     const { group, consumeFromWhere, consumeTimestamp = nowMs - DEFAULT_START_AGE_MS } = settings;
     const { firstQueues } = this;
     const parts = { group, consumeFromWhere, consumeTimestamp, offsets, firstQueues, calls, table, timeoutMs, clock, logger };
-    const storeIn = (queue: MessageQueue) =>
-      storeStart(queue, parts).catch((error: unknown) => {
-        firstQueues.noteMissed(queue);
-        logger.log('debug', 'failed to store the start offset of a queue', { group, queue: queueText(queue), error: messageOf(error) });
-        return false;
-      });
     const storeInTopic = async (topic: string) => {
-      const queues = table.subscribeQueues(topic);
-      const isReplayed = await Promise.all(queues.map(storeIn));
-      const replayed = queues.filter((_, at) => isReplayed[at]);
+      const replayed = await storeTopicStart(table.subscribeQueues(topic), { ...parts, membership: this.parts.membership });
       await warnOfOldMessages(topic, replayed, parts);
     };
     await Promise.all(topics.map(storeInTopic));

@@ -26,7 +26,7 @@ export interface StartPositionParts extends FirstPositionParts {
   readonly isWanted: () => boolean;
 }
 
-interface StoreStartParts extends FirstPositionParts {
+export interface StoreStartParts extends FirstPositionParts {
   readonly offsets: Pick<GroupOffsets, 'fetch' | 'storeFirst' | 'wasConsumedBefore'>;
 }
 
