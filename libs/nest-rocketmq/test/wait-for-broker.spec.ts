@@ -209,3 +209,22 @@ it('a start that waits for the cluster says so, although the logs are buffered',
   await startServers();
   await started;
 });
+
+it('a worker that has waited for the cluster hands its buffered logs to the logger that it installs afterwards', async () => {
+  await servers.onApplicationShutdown();
+  const [early, own]: [unknown[], unknown[]] = [[], []];
+  const loggerOf = (lines: unknown[]) => {
+    const note = (text: unknown) => void lines.push(text);
+    return { log: note, warn: note, error: note };
+  };
+  const module = { module: class Worker {}, imports: [RocketMQModule.forRoot(options)] };
+  const started = NestFactory.createApplicationContext(module, { bufferLogs: true, logger: loggerOf(early) });
+  await eventually(() => /no name server is responding/.test(String(early)));
+  await startServers();
+  const app = await started;
+  opened.push(app);
+  app.useLogger(loggerOf(own));
+  app.flushLogs();
+  expect(early.filter((line) => !String(line).includes('failed to start; retrying'))).toEqual([]);
+  expect(String(own)).toContain('Starting Nest application');
+});

@@ -8,6 +8,7 @@ import { provision } from '../connection/provisioner.js';
 import { ListenerConfigurationError } from '../common/errors.js';
 import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
 import { STARTUP_TIMEOUT_MS } from '../rocketmq.options.js';
+import { pastLogBuffer } from '../telemetry/log-entry.js';
 import { problemsOfGroup } from './group-problems.js';
 import { GroupRunner } from './group-runner.js';
 import { startTogether } from './start-together.js';
@@ -39,11 +40,13 @@ export class ConsumerOrchestrator {
         status.trouble(error);
         const kind = `connection ${name} failed to start`;
         const text = `${kind}; retrying in ${delayMs} ms`;
-        repeatedLog.write({ context: ConsumerOrchestrator.name, level: 'warn', text, fields: { error: messageOf(error) }, kind });
-        // With `bufferLogs`, Nest prints nothing until the start has ended, which may be a minute away.
-        if (options.startup !== 'background') Logger.flush();
+        const fields = { error: messageOf(error) };
+        const write = () => repeatedLog.write({ context: ConsumerOrchestrator.name, level: 'warn', text, fields, kind });
+        if (options.startup === 'background') write();
+        else pastLogBuffer(write);
       },
-      onTimeout: (timeoutMs) => this.logger.error(`connection ${name} did not start within ${timeoutMs} ms (startupTimeoutMs)`),
+      onTimeout: (timeoutMs) =>
+        pastLogBuffer(() => this.logger.error(`connection ${name} did not start within ${timeoutMs} ms (startupTimeoutMs)`)),
       onBackgroundFailure: (error) => {
         status.become('crashed', error);
         this.logger.error(

@@ -78,3 +78,17 @@ export function writeEntry(entry: LogEntry, format: LogFormat = 'nest'): void {
   const [message, ...more] = loggerArguments({ ...entry, text: logText(entry.text), fields }, format);
   new Logger(entry.context)[entry.level](message, ...more);
 }
+
+/**
+ * Lets entries pass the buffer of `bufferLogs`, which Nest holds until a start has ended. `Logger.flush` would end the buffering, and a worker can
+ * install its own logger only after its start.
+ */
+export function pastLogBuffer(write: () => void): void {
+  const isBuffering = Reflect.get(Logger, 'isBufferAttached') === true;
+  Logger.detachBuffer();
+  try {
+    write();
+  } finally {
+    if (isBuffering) Logger.attachBuffer();
+  }
+}
