@@ -64,6 +64,11 @@ export class HookOrder implements OnModuleInit, OnModuleDestroy, OnApplicationSh
     setStartPosition(modules, HookOrderProbe, 'last');
   }
 
+  /** Whether Nest has begun to run the start hooks. */
+  get hasBegun(): boolean {
+    return this.probe.isDue;
+  }
+
   /** @param provider its shutdown hooks must be idempotent, because Nest calls them too */
   startLastAndEndFirst<T extends ShutdownHooks>(token: InjectionToken, provider: T): T {
     setStartPosition(this.modules, token, 'last');

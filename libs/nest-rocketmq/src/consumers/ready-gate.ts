@@ -5,6 +5,8 @@ type Task = () => Promise<void>;
  * before `onModuleInit` and `onApplicationBootstrap`.
  */
 export class ReadyGate {
+  /** Called when a task begins to wait. */
+  onWait: () => void = () => undefined;
   private opened = false;
   private waiting: Task[] = [];
 
@@ -15,6 +17,7 @@ export class ReadyGate {
   /** Runs the task when the gate opens. An error of the task rejects `open`. */
   whenOpen(task: Task): void {
     this.waiting.push(task);
+    this.onWait();
   }
 
   /** Opens the gate and resolves when all waiting tasks have ended. */

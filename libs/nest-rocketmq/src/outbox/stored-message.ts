@@ -56,6 +56,7 @@ export function rowMaker(connection: RocketMQConnection) {
     const id = newOutboxId(clock.now());
     const shardingKey = key?.toString();
     check(outgoing, shardingKey, id);
+    connection.stores.noteStored();
     const stored = storedMessage(outgoing, shardingKey, clock.now());
     const properties = withActiveTrace(options.tracing, guard, stored.attributes.properties);
     // What the relay adds counts towards the size limit of the properties.
