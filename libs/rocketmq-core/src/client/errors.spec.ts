@@ -44,6 +44,7 @@ describe('levelOfRepeated', () => {
 
   it.each([
     [1, 'java.lang.RuntimeException: message body size exceeded, org.apache.rocketmq.store.MessageExtEncoder.encode', 13, 'maxMessageSize'],
+    [13, 'the message is illegal, maybe msg body or properties length not matched. msg body length limit 4194304B', 13, 'maxMessageSize'],
     [3, ' request type 105 not supported', 3, 'set namesrvAddr'],
     [3, ' request type 202 not supported', 3, 'instead of a proxy'],
     [16, 'authorization context is empty.', 3, 'authorization context'],

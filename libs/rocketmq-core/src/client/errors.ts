@@ -68,6 +68,7 @@ const LONG_DELAY_REMEDY =
 const settingRemedies: readonly (readonly [remark: RegExp, remedy: string])[] = [
   [/to filter message by SQL92$/, "Set enablePropertyFilter=true in the broker's settings"],
   [/^recall failed, operation is forbidden$/, "Set recallMessageEnable=true in the broker's settings"],
+  [/msg body length limit/, "The limit of a body is the broker's maxMessageSize"],
   [/^timer message illegal/, LONG_DELAY_REMEDY],
   [/the broker's disk is full/, "The disk counts as full above the broker's diskSpaceWarningLevelRatio (90 % by default)"],
 ];

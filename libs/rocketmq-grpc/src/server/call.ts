@@ -219,7 +219,10 @@ export class Call {
   }
 
   private reserve(size: number, { sizeMax, code }: SizeLimit): void {
-    if (size > sizeMax) refuse(code, `the request is ${size} bytes, which exceeds the limit of ${sizeMax} bytes`);
+    if (size > sizeMax) {
+      const setting = code === Code.MESSAGE_BODY_TOO_LARGE ? " that follows from the broker's maxMessageSize" : '';
+      refuse(code, `the request is ${size} bytes, which exceeds the limit of ${sizeMax} bytes${setting}`);
+    }
     const { calls, large, paused } = this.channel.allowances;
     const allowance = size > LARGE_SIZE ? large : calls;
     if (allowance.fits(size + OVERHEAD_SIZE)) this.releaseInput = allowance.take(size + OVERHEAD_SIZE);

@@ -118,7 +118,7 @@ export function recordSizeBound(content: RecordOf<Properties>, appendPropertyCrc
  */
 export function recordProblem(content: RecordOf<Properties>, limits: { bodySizeMax: number }): string | undefined {
   if (content.body.length > limits.bodySizeMax)
-    return `the body size of ${content.body.length} bytes exceeds the limit of ${limits.bodySizeMax} bytes`;
+    return `the body size of ${content.body.length} bytes exceeds the broker's maxMessageSize of ${limits.bodySizeMax} bytes`;
   if (content.topic === '') return 'the topic is empty';
   if (longerThan(content.topic, PROPERTIES_SIZE_MAX)) return 'the topic name is too long';
   if (propertiesSizeOf(content, false) > PROPERTIES_SIZE_MAX) return `the properties exceed ${PROPERTIES_SIZE_MAX} bytes`;
