@@ -4,7 +4,7 @@ import { Test, type TestingModule } from '@nestjs/testing';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freeListenPort } from 'rocketmq-core/internal/testing';
+import { eventually, freeListenPort } from 'rocketmq-core/internal/testing';
 import { EmbeddedRocketMQ } from '../src/embedded/index.js';
 import { RocketMQDatabase, RocketMQModule } from '../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from '../testing/index.js';
@@ -29,6 +29,19 @@ class Mails {
   send(event: unknown) {
     this.attempts.add(event);
     if (this.attempts.items.length === 1) throw new Error('the mail server is busy');
+  }
+}
+
+@Injectable()
+class Board {
+  readonly events = new Arrivals<string>();
+  release: () => void = () => undefined;
+
+  @OnEvent('order.created', 'board')
+  @OnEvent(['order.paid'], 'board')
+  async show(event: string) {
+    if (event === 'held') await new Promise<void>((resolve) => (this.release = resolve));
+    this.events.add(event);
   }
 }
 
@@ -67,6 +80,41 @@ describe('the guide for users of @nestjs/event-emitter', () => {
     emitter.emit('cache.cleared');
     await events.atLeast(2);
     expect(events.items).toEqual([event, null]);
+  });
+
+  it('handles the events of stacked decorators in the order of their emission, without a warning', async () => {
+    const { app, emitter } = await start(Board);
+    const expected = Array.from({ length: 50 }, (_, id) => [`created ${id}`, `paid ${id}`]);
+    for (const [created, paid] of expected) {
+      emitter.emit('order.created', created);
+      emitter.emit('stock.reserved', 'unwanted');
+      emitter.emit('order.paid', paid);
+    }
+    await app.get(Board).events.atLeast(100);
+    expect([app.get(Board).events.items, warnings.items]).toEqual([expected.flat(), []]);
+  });
+
+  it('lets an event overtake only those with another key', async () => {
+    const { app, emitter } = await start(Board);
+    const board = app.get(Board);
+    await emitter.emitAsync('order.created', 'held', { key: '1' });
+    await emitter.emitAsync('order.paid', 'same key', { key: '1' });
+    await emitter.emitAsync('order.paid', 'other key', { key: '2' });
+    await board.events.atLeast(1);
+    await eventually(() => (board.release(), board.events.items.length === 3));
+    expect(board.events.items).toEqual(['other key', 'held', 'same key']);
+  });
+
+  it('refuses stacked decorators with different groups', () => {
+    const declare = () => {
+      class Twice {
+        @OnEvent('order.created', 'one')
+        @OnEvent('order.paid', 'other')
+        take() {}
+      }
+      return Twice;
+    };
+    expect(declare).toThrow('take has two groups');
   });
 
   it('retries a failed listener without repeating the others', async () => {

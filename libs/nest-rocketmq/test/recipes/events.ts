@@ -1,9 +1,9 @@
 // src/events.ts
 import { Injectable } from '@nestjs/common';
 import {
+  OrderlyListener,
   RocketMQClient,
   RocketMQConnection,
-  RocketMQListener,
   RocketMQRecord,
   type Codec,
 } from 'nest-rocketmq';
@@ -23,15 +23,30 @@ const codec: Codec = {
 };
 
 export function OnEvent(events: string | string[], group: string) {
-  const tag = [events].flat().join(' || ');
-  if (tag !== '*' && tag.includes('*'))
-    throw new Error(`list the events of ${tag} by name`);
-  return RocketMQListener({
-    topic: 'events',
-    selector: { tag },
-    group,
-    codec,
-  });
+  const names = [events].flat();
+  const wildcard = names.find((name) => name !== '*' && name.includes('*'));
+  if (wildcard) throw new Error(`list the events of ${wildcard} by name`);
+  return (target: object, method: string, descriptor: PropertyDescriptor) => {
+    // A method has one listener, to which further decorators add their events.
+    const first = Reflect.getOwnMetadata('events', target, method) as
+      | { group: string; tags: string[] }
+      | undefined;
+    if (first !== undefined) {
+      if (first.group !== group) throw new Error(`${method} has two groups`);
+      first.tags.push(...names);
+      return;
+    }
+    const tags = [...names];
+    Reflect.defineMetadata('events', { group, tags }, target, method);
+    const tag = () => (tags.includes('*') ? '*' : tags.join(' || '));
+    const options = { topic: 'events', selector: { tag }, group, codec };
+    OrderlyListener(options)(target, method, descriptor);
+  };
+}
+
+interface EmitOptions {
+  /** Events keep their order only if they have the same key. */
+  key?: string;
 }
 
 @Injectable()
@@ -42,16 +57,16 @@ export class EventEmitter2 {
     this.client = new RocketMQClient({ connection });
   }
 
-  emit(event: string, payload?: unknown) {
-    this.send(event, payload);
+  emit(event: string, payload?: unknown, options?: EmitOptions) {
+    this.send(event, payload, options?.key);
   }
 
-  async emitAsync(event: string, payload?: unknown) {
-    await lastValueFrom(this.send(event, payload));
+  async emitAsync(event: string, payload?: unknown, options?: EmitOptions) {
+    await lastValueFrom(this.send(event, payload, options?.key));
   }
 
-  private send(tag: string, payload: unknown) {
-    const record = new RocketMQRecord(payload, { codec });
+  private send(tag: string, payload: unknown, shardingKey = 'events') {
+    const record = new RocketMQRecord(payload, { codec, shardingKey });
     return this.client.emit({ topic: 'events', tag }, record);
   }
 }
