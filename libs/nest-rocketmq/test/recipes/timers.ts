@@ -1,7 +1,11 @@
 // src/timers.ts
 import { Injectable, Logger } from '@nestjs/common';
 import { InjectRepository } from '@nestjs/typeorm';
-import { RocketMQDatabase, RocketMQTemplate } from 'nest-rocketmq';
+import {
+  RocketMQConnection,
+  RocketMQDatabase,
+  RocketMQTemplate,
+} from 'nest-rocketmq';
 import { setTimeout } from 'node:timers/promises';
 import {
   Column,
@@ -26,12 +30,14 @@ export class Timer {
 @Injectable()
 export class Timers {
   private running?: Promise<void>;
+  private firing: Promise<void> = Promise.resolve();
   private stopped = false;
 
   constructor(
     @InjectRepository(Timer) private readonly timers: Repository<Timer>,
     private readonly database: RocketMQDatabase,
     private readonly template: RocketMQTemplate,
+    private readonly connection: RocketMQConnection,
   ) {}
 
   /** Creates or replaces a timer. */
@@ -40,20 +46,43 @@ export class Timers {
     await this.timers.upsert(timer, ['name']);
   }
 
-  /** An existing timer keeps its next tick, so call this at every startup. */
-  async repeat(name: string, destination: string, everyMs: number, at: Date) {
-    if (!(everyMs >= 1)) throw new RangeError('everyMs must be positive');
-    await this.timers
-      .createQueryBuilder()
-      .insert()
-      .values({ name, destination, payload: {}, everyMs, ...due(+at) })
-      .orUpdate(['destination', 'every_ms'], ['name'])
-      .execute();
+  /** Creates a repeating timer, or changes its schedule. */
+  async repeat(
+    name: string,
+    destination: string,
+    everyMs: number,
+    offsetMs = 0,
+  ) {
+    if (!Number.isInteger(everyMs) || everyMs < 1)
+      throw new RangeError('everyMs must be a positive integer');
+    await this.transaction(async () => {
+      const now = this.connection.clock.now();
+      const next = nextTick(now, everyMs, offsetMs);
+      await this.timers
+        .createQueryBuilder()
+        .insert()
+        .values({ name, destination, payload: {}, everyMs, ...due(next) })
+        .orUpdate(['destination'], ['name'])
+        .execute();
+      const old = await this.timers.findOneByOrFail({ name });
+      if (old.everyMs === everyMs && (next - old.dueAt) % everyMs === 0) return;
+      // A tick that was missed still fires.
+      const times = old.dueAt > now ? due(next) : { dueAt: next - everyMs };
+      await this.timers.update({ name }, { everyMs, ...times });
+    });
   }
 
   /** Returns false if the timer has fired or never existed. */
   async cancel(name: string) {
     return (await this.timers.delete({ name })).affected === 1;
+  }
+
+  /** Fires all timers that are due. */
+  fireDue() {
+    const fireAll = async () => {
+      while (!this.stopped && (await this.fireNext()));
+    };
+    return (this.firing = this.firing.then(fireAll, fireAll));
   }
 
   onApplicationBootstrap() {
@@ -67,15 +96,15 @@ export class Timers {
 
   private async run() {
     while (!this.stopped) {
-      const fired = await this.fireNext().catch((error: unknown) =>
+      await this.fireDue().catch((error: unknown) =>
         Logger.error(error, 'Timers'),
       );
-      if (fired !== true) await setTimeout(500);
+      await setTimeout(500);
     }
   }
 
   private async fireNext() {
-    const now = Date.now();
+    const now = this.connection.clock.now();
     let timer = null as Timer | null;
     const work = async () => {
       timer = await this.timers.findOne({
@@ -86,9 +115,7 @@ export class Timers {
       if (timer !== null) await this.fire(timer, now);
     };
     try {
-      await this.database.transaction(work, {
-        isolationLevel: 'READ COMMITTED',
-      });
+      await this.transaction(work);
     } catch (error) {
       if (timer === null) throw error;
       const { name, dueAt } = timer;
@@ -102,9 +129,18 @@ export class Timers {
     const { name, destination, payload, dueAt, everyMs } = timer;
     await this.template.send(destination, payload, { keys: name });
     if (everyMs === 0) return this.cancel(name);
-    const next = now + everyMs - ((now - dueAt) % everyMs);
-    return this.timers.update({ name }, due(next));
+    return this.timers.update({ name }, due(nextTick(now, everyMs, dueAt)));
   }
+
+  private transaction(work: () => Promise<void>) {
+    const isolationLevel = 'READ COMMITTED';
+    return this.database.transaction(work, { isolationLevel });
+  }
+}
+
+function nextTick(now: number, everyMs: number, offsetMs: number) {
+  const sinceTickMs = (((now - offsetMs) % everyMs) + everyMs) % everyMs;
+  return now - sinceTickMs + everyMs;
 }
 
 function due(time: number) {

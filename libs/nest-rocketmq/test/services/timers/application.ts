@@ -2,7 +2,13 @@ import { Module, type INestApplicationContext } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { TypeOrmModule } from '@nestjs/typeorm';
 import { DataSource, DefaultNamingStrategy } from 'typeorm';
-import { RocketMQDatabaseModule, RocketMQModule, typeOrmAdapter, type DatabaseDialect } from '../../../src/index.js';
+import {
+  RocketMQDatabaseModule,
+  RocketMQModule,
+  typeOrmAdapter,
+  type DatabaseDialect,
+  type RocketMQModuleOptions,
+} from '../../../src/index.js';
 import { Timer, Timers } from '../../recipes/timers.js';
 
 export interface Servers {
@@ -19,12 +25,16 @@ export class SnakeCase extends DefaultNamingStrategy {
 }
 
 /** @param note receives each warning and error */
-export function startApplication({ dialect, url, namesrvAddr }: Servers, note: (text: string) => void): Promise<INestApplicationContext> {
+export function startApplication(
+  { dialect, url, namesrvAddr }: Servers,
+  note: (text: string) => void,
+  options: RocketMQModuleOptions = {},
+): Promise<INestApplicationContext> {
   @Module({
     imports: [
       TypeOrmModule.forRoot({ type: dialect, url, entities: [Timer], namingStrategy: new SnakeCase() }),
       TypeOrmModule.forFeature([Timer]),
-      RocketMQModule.forRoot({ namesrvAddr }),
+      RocketMQModule.forRoot({ namesrvAddr, ...options }),
       RocketMQDatabaseModule.forRootAsync({
         inject: [DataSource],
         useFactory: (source: DataSource) => ({ adapter: typeOrmAdapter(source), createTables: true, isolationLevel: 'READ COMMITTED' }),

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { DataSource, type Repository } from 'typeorm';
-import { RocketMQDatabase, type DatabaseDialect } from '../../../src/index.js';
+import { RocketMQDatabase, type DatabaseDialect, type RocketMQModuleOptions } from '../../../src/index.js';
 import { RocketMQTesting } from '../../../testing/index.js';
 import { Timer, Timers } from '../../recipes/timers.js';
 import { compileNest } from '../../shutdown/compiled-nest.js';
@@ -74,8 +74,8 @@ export function describeTimers(dialect: DatabaseDialect, startServer: () => Prom
     return Promise.all(Array.from({ length: count }, startOne));
   }
 
-  async function start() {
-    const app = await startApplication(servers(), (text) => problems.push(text));
+  async function start(options?: RocketMQModuleOptions) {
+    const app = await startApplication(servers(), (text) => problems.push(text), options);
     apps.push(app);
     return { timers: app.get(Timers), database: app.get(RocketMQDatabase) };
   }
@@ -155,17 +155,55 @@ export function describeTimers(dialect: DatabaseDialect, startServer: () => Prom
   it('sends one message for all missed ticks, and keeps the schedule through a restart', async () => {
     const first = inHours(-5.5);
     await table.insert({ name: 'report', destination: 'due', payload: {}, everyMs: HOUR_MS, dueAt: +first, attemptAt: +first });
-    await (await start()).timers.repeat('report', 'due', HOUR_MS, inHours(24));
+    await (await start()).timers.repeat('report', 'due', HOUR_MS, +first % HOUR_MS);
     await testing.waitFor('due');
     await stopAll();
-    await (await start()).timers.repeat('report', 'due', HOUR_MS, inHours(24));
+    await (await start()).timers.repeat('report', 'due', HOUR_MS, +first % HOUR_MS);
     expect(await firedWhenLeft(1)).toEqual(['report']);
     expect(await table.find()).toMatchObject([{ dueAt: +first + 6 * HOUR_MS }]);
   });
 
+  it('fires a timer when a test has advanced the clock to its time', async () => {
+    const { timers } = await start(testing.connectionOptions);
+    await timers.set('unpaid:1', 'due', {}, new Date(testing.now() + HOUR_MS));
+    const sentAfter = async (ms: number) => {
+      await testing.advance(ms);
+      await timers.fireDue();
+      await testing.drain();
+      return (await testing.published('due')).length;
+    };
+    expect([await sentAfter(HOUR_MS / 2), await sentAfter(HOUR_MS / 2)]).toEqual([0, 1]);
+  });
+
+  it.each([
+    ['a shorter interval', 2, 1, 1],
+    ['a longer interval', 48, 30, 30],
+    ['an earlier time', 24, 3, 3],
+    ['a later time', 24, 23, 23],
+  ])('moves the next tick of a daily timer to %s', async (_, everyHours, offsetHours, dueHours) => {
+    const { timers } = await start();
+    const now = Date.now();
+    await timers.repeat('report', 'due', 24 * HOUR_MS, now + 20 * HOUR_MS);
+    await Promise.all([1, 2, 3].map(() => timers.repeat('report', 'due', everyHours * HOUR_MS, now + offsetHours * HOUR_MS)));
+    const dueAt = now + dueHours * HOUR_MS;
+    expect(await table.find()).toMatchObject([{ everyMs: everyHours * HOUR_MS, dueAt, attemptAt: dueAt }]);
+  });
+
+  it('fires a missed tick once when the schedule changes, and then follows the new one', async () => {
+    const [missed, next] = [+inHours(-2), +inHours(0.5)];
+    const { timers } = await start();
+    // The pause of a failed attempt keeps the tick from firing before the change.
+    await table.insert({ name: 'report', destination: 'due', payload: {}, everyMs: 24 * HOUR_MS, dueAt: missed, attemptAt: next });
+    await timers.repeat('report', 'due', HOUR_MS, next);
+    await table.update({ name: 'report' }, { attemptAt: missed });
+    await timers.fireDue();
+    expect(await firedWhenLeft(1)).toEqual(['report']);
+    expect(await table.find()).toMatchObject([{ dueAt: next, attemptAt: next }]);
+  });
+
   it('repeats a timer until it is cancelled', async () => {
     const { timers } = await start();
-    await timers.repeat('tick', 'due', 100, new Date());
+    await timers.repeat('tick', 'due', 100);
     await eventually(
       'three ticks',
       () => testing.published('due'),
@@ -173,7 +211,7 @@ export function describeTimers(dialect: DatabaseDialect, startServer: () => Prom
     );
     expect(await timers.cancel('tick')).toBe(true);
     expect(await table.count()).toBe(0);
-    await expect(timers.repeat('tick', 'due', 0, new Date())).rejects.toThrow('everyMs must be positive');
+    await expect(timers.repeat('tick', 'due', 0)).rejects.toThrow('everyMs must be a positive integer');
     await expect(timers.set('tick', 'due', {}, new Date('soon'))).rejects.toThrow('the time is invalid');
   });
 }
