@@ -28,7 +28,9 @@ describe.each([
     const client = { credentials: users.admin };
     const administrator = new RocketMQConnection('administrator', { namesrvAddr: cluster.nameServers, client });
     const admin = (await administrator.start()).admin();
-    const grants = plan.permissions.flatMap(({ resource, actions }) => actions.map((action) => ({ resource, action })));
+    const planned = plan.permissions.flatMap(({ resource, actions }) => actions.map((action) => ({ resource, action })));
+    // The others are for an audit, which is not part of a day in the shop.
+    const grants = planned.filter(({ resource, action }) => action !== 'Get' && resource !== 'Group:TOOLS_CONSUMER');
     const outcomes: Record<string, string> = {};
     try {
       for (const [at, without] of [undefined, ...grants].entries()) {
@@ -52,7 +54,7 @@ describe.each([
       await administrator.close();
       await Promise.all([cluster.stop(), rm(dataDir, { recursive: true, force: true })]);
     }
-    expect(grants).toHaveLength(17);
+    expect([grants.length, planned.length]).toEqual([17, 24]);
     expect(outcomes).toEqual({
       all: 'works',
       ...Object.fromEntries(grants.map(({ action, resource }) => [`${action} ${resource}`, 'refused'])),

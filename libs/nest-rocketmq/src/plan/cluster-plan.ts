@@ -1,4 +1,5 @@
-import type { TopicSettings } from 'rocketmq-core/client';
+import { inspect } from 'node:util';
+import { InvalidInput, type TopicSettings } from 'rocketmq-core/client';
 
 type Action = 'Pub' | 'Sub' | 'Get';
 
@@ -11,6 +12,8 @@ export interface PlanContent {
   readonly permissions: readonly { readonly resource: string; readonly actions: readonly Action[] }[];
 }
 
+export type Permission = PlanContent['permissions'][number];
+
 /** The topics, groups and permissions that an application needs, under their names in the cluster. */
 export interface ClusterPlan extends PlanContent {
   /** The plan as text, for the console of a hosted cluster. */
@@ -18,14 +21,22 @@ export interface ClusterPlan extends PlanContent {
   /**
    * The plan as the JSON text of a file for `rocketmq import`.
    * @param user an existing user who gets the permissions. Default: the file has no permissions
+   * @param options `senders` are existing users who may send to the topics of the application's listeners, such as the users of its clients
    */
-  toImportFile(user?: string): string;
+  toImportFile(user?: string, options?: { readonly senders?: readonly string[] }): string;
 }
 
 /** The default of `TopicSettings`. */
 const QUEUES = 8;
 
-export function planOf(topics: readonly TopicSettings[], { groups, permissions }: Omit<PlanContent, 'topics'>): ClusterPlan {
+const ACTIONS = ['Pub', 'Sub', 'Get'] as const;
+
+/** @param sending the permissions with which another application reaches the listeners */
+export function planOf(
+  topics: readonly TopicSettings[],
+  { groups, permissions }: Omit<PlanContent, 'topics'>,
+  sending: readonly Permission[],
+): ClusterPlan {
   const configs = topics.map(configOf);
   const content = {
     topics: configs.map(({ topicName: topic, attributes, writeQueueNums: queues }) => ({
@@ -34,9 +45,29 @@ export function planOf(topics: readonly TopicSettings[], { groups, permissions }
       queues,
     })),
     groups,
-    permissions,
+    permissions: merged(permissions),
   };
-  return { ...content, toTable: () => tableOf(content), toImportFile: (user) => importFileOf(configs, content, user) };
+  const toImportFile: ClusterPlan['toImportFile'] = (user, { senders = [] } = {}) => {
+    const grants = new Map<string, readonly Permission[]>(user === undefined ? [] : [[user, permissions]]);
+    for (const sender of checkedSenders(senders)) grants.set(sender, [...(grants.get(sender) ?? []), ...sending]);
+    return importFileOf(configs, groups, grants);
+  };
+  return { ...content, toTable: () => tableOf(content), toImportFile };
+}
+
+/** A single name would be read letter by letter. */
+function checkedSenders(senders: unknown): readonly string[] {
+  if (Array.isArray(senders) && senders.every((name) => typeof name === 'string' && name !== '')) return senders as string[];
+  throw new InvalidInput('senders', `senders is ${inspect(senders)}, but must be an array of user names`);
+}
+
+function merged(permissions: readonly Permission[]): readonly Permission[] {
+  const byResource = new Map<string, Permission>();
+  for (const { resource, actions } of permissions) {
+    const all = [...actions, ...(byResource.get(resource)?.actions ?? [])];
+    byResource.set(resource, { resource, actions: ACTIONS.filter((action) => all.includes(action)) });
+  }
+  return [...byResource.values()].sort((a, b) => (a.resource < b.resource ? -1 : 1));
 }
 
 function configOf({
@@ -56,14 +87,17 @@ function configOf({
 /** Has the form of a broker's own tables, which an import sends to every broker. */
 function importFileOf(
   configs: readonly ReturnType<typeof configOf>[],
-  { groups, permissions }: PlanContent,
-  user: string | undefined,
+  groups: PlanContent['groups'],
+  permissionsByUser: ReadonlyMap<string, readonly Permission[]>,
 ): string {
-  const entries = permissions.map((permission) => ({ ...permission, decision: 'Allow' }));
+  const acls = [...permissionsByUser].flatMap(([user, permissions]) => {
+    const entries = merged(permissions).map((permission) => ({ ...permission, decision: 'Allow' }));
+    return entries.length === 0 ? [] : { subject: `User:${user}`, policies: [{ policyType: 'Custom', entries }] };
+  });
   const tables = {
     topicConfigTable: Object.fromEntries(configs.map((config) => [config.topicName, config])),
     subscriptionGroupTable: Object.fromEntries(groups.map(({ group }) => [group, { groupName: group }])),
-    ...(user !== undefined && entries.length > 0 && { acls: [{ subject: `User:${user}`, policies: [{ policyType: 'Custom', entries }] }] }),
+    ...(acls.length > 0 && { acls }),
   };
   return `${JSON.stringify(tables, null, 2)}\n`;
 }

@@ -6,14 +6,17 @@ import { declaredTopics, sentTopics } from '../connection/declared-topics.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { instancesOf } from '../consumers/application-modules.js';
 import type { ListenerExplorer } from '../consumers/listener.explorer.js';
-import type { ListenerSettings } from '../listener/listener-options.js';
+import { isMarkedIdempotent } from '../idempotency/idempotent-call.js';
+import type { DeclaredListener } from '../listener/listener-options.js';
+import { IDEMPOTENT_EXTRA } from '../listener/listener.metadata.js';
 import { belongsToConnection, resolveDeclared, type SettingSources } from '../listener/resolve-listener.js';
 import { DEFAULT_CONNECTION } from '../rocketmq.tokens.js';
 import type { TransactionListenerExplorer } from '../transactional-messages/transaction-listener.explorer.js';
 import { controllerDeclarations, patternListeners } from '../transport/nest-handlers.js';
 import { StrategyLifecycle } from '../transport/rocketmq-handlers.module.js';
 import type { RocketMQServer } from '../transport/rocketmq.server.js';
-import { type ClusterPlan, type PlanContent, planOf } from './cluster-plan.js';
+import { auditPermissions, type PlannedListener } from './audit-permissions.js';
+import { type ClusterPlan, type Permission, planOf } from './cluster-plan.js';
 
 /** An application, a testing module or a ModuleRef. */
 export type Application = Pick<INestApplicationContext, 'get'>;
@@ -26,10 +29,7 @@ interface PlannerParts {
   readonly sources: SettingSources;
 }
 
-type Permission = PlanContent['permissions'][number];
-
 const TRACE_TOPIC = 'RMQ_SYS_TRACE_TOPIC';
-const ACTIONS = ['Pub', 'Sub', 'Get'] as const;
 
 /** Collects what the code of an application declares for one connection. */
 export class ClusterPlanner {
@@ -40,7 +40,8 @@ export class ClusterPlanner {
 
   plan(cluster = 'DefaultCluster'): ClusterPlan {
     const { connection } = this;
-    const { listeners, replies } = this.listeners();
+    const { planned, replies } = this.listeners();
+    const listeners = planned.map(({ settings }) => settings);
     const transactional = this.parts.transactions
       .listenersOf(connection.name)
       .flatMap(({ topic }) => (topic === undefined ? [] : { topic }));
@@ -53,45 +54,42 @@ export class ClusterPlanner {
     const reading: Permission['actions'] = metrics === undefined ? ['Sub'] : ['Sub', 'Get'];
     const traces = switchOption('enableMsgTrace', client?.enableMsgTrace, false) ? [client?.customizedTraceTopic ?? TRACE_TOPIC] : [];
     const written = [...sent.map(({ topic }) => nameInCluster(topic)), ...traces, ...(replies ? [`${cluster}_REPLY_TOPIC`] : [])];
-    const permissions = merged([
+    const permissions = [
       ...written.map((topic): Permission => ({ resource: `Topic:${topic}`, actions: ['Pub'] })),
       ...listeners.flatMap(({ topics }) => topics).map((topic) => ({ resource: `Topic:${nameInCluster(topic)}`, actions: reading })),
       ...[...groups.keys()].map((group) => ({ resource: `Group:${group}`, actions: reading })),
-    ]);
+      ...auditPermissions(planned, nameInCluster),
+    ];
+    const sending = declaredTopics(listeners, []).map(({ topic }): Permission => ({
+      resource: `Topic:${nameInCluster(topic)}`,
+      actions: ['Pub'],
+    }));
     const topics = declaredTopics(listeners, sent).map((settings) => ({ ...settings, topic: nameInCluster(settings.topic) }));
-    return planOf(sortedBy('topic', topics), {
-      groups: sortedBy(
-        'group',
-        [...groups].map(([group, orderly]) => ({ group, orderly })),
-      ),
-      permissions,
-    });
+    const groupRows = [...groups].map(([group, orderly]) => ({ group, orderly }));
+    return planOf(sortedBy('topic', topics), { groups: sortedBy('group', groupRows), permissions }, sending);
   }
 
   /** Includes those that `role` leaves to other processes of the application. */
-  private listeners(): { readonly listeners: readonly ListenerSettings[]; readonly replies: boolean } {
+  private listeners(): { readonly planned: readonly PlannedListener[]; readonly replies: boolean } {
     const { listeners, discovery, server, sources } = this.parts;
     const { name, options } = this.connection;
     const ofPatterns = patternListeners(discovery, options.defaultGroup, server.transportId);
     const declared = [...listeners.declarations(name), ...ofPatterns.filter((one) => belongsToConnection(one, name, sources))];
     return {
-      listeners: declared.flatMap((one) => resolveDeclared(one, sources) ?? []),
+      planned: declared.flatMap((one) => {
+        const settings = resolveDeclared(one, sources);
+        return settings === undefined ? [] : { settings, isIdempotent: isIdempotent(one), replies: one.replies === true };
+      }),
       replies: declared.some(({ replies }) => replies === true),
     };
   }
 }
 
+const isIdempotent = (declared: DeclaredListener): boolean =>
+  IDEMPOTENT_EXTRA in declared || (declared.place !== undefined && isMarkedIdempotent(declared.place));
+
 const sortedBy = <Key extends string, Row extends Readonly<Record<Key, string>>>(key: Key, rows: readonly Row[]): Row[] =>
   [...rows].sort((a, b) => (a[key] < b[key] ? -1 : 1));
-
-function merged(permissions: readonly Permission[]): readonly Permission[] {
-  const byResource = new Map<string, Permission>();
-  for (const { resource, actions } of permissions) {
-    const all = [...actions, ...(byResource.get(resource)?.actions ?? [])];
-    byResource.set(resource, { resource, actions: ACTIONS.filter((action) => all.includes(action)) });
-  }
-  return sortedBy('resource', [...byResource.values()]);
-}
 
 /** A standalone server runs only the handlers of controllers. */
 function standalonePlanner({ strategy: server, discovery }: StrategyLifecycle): ClusterPlanner {
