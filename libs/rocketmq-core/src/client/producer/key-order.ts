@@ -39,6 +39,11 @@ class Pace {
 /** A send is `direct` until it joins the line of its key. There it is `queued`, then `due` when its turn has come, and then `written`. */
 type Phase = 'direct' | 'queued' | 'due' | 'written';
 
+interface Broker {
+  readonly brokerName: string;
+  readonly address: string;
+}
+
 /** The unfinished sends of one sharding key, as a doubly linked list. */
 interface KeyState {
   oldest: KeyedSend | undefined;
@@ -50,6 +55,7 @@ interface KeyState {
   pace: Pace | undefined;
   /** The number of the newest send that a broker has or may have. */
   lastStored: number;
+  lastBroker: Broker | undefined;
 }
 
 /** Keeps the concurrent sends of a sharding key in order while one of them backs off, and until the others have caught up. */
@@ -61,7 +67,7 @@ export class KeyOrder {
     let state = this.keys.get(key);
     if (state === undefined) {
       const counts = { direct: 0, queued: 0, due: 0, written: 0 };
-      state = { oldest: undefined, newest: undefined, frontier: undefined, counts, pace: undefined, lastStored: 0 };
+      state = { oldest: undefined, newest: undefined, frontier: undefined, counts, pace: undefined, lastStored: 0, lastBroker: undefined };
       this.keys.set(key, state);
     }
     return new KeyedSend((this.count += 1), state, () => this.keys.delete(key));
@@ -108,6 +114,11 @@ export class KeyedSend {
     return this.older === undefined;
   }
 
+  /** Where the latest request of the key has gone. */
+  get lastBroker(): Broker | undefined {
+    return this.state.lastBroker;
+  }
+
   get isInLine(): boolean {
     return this.phase !== 'direct';
   }
@@ -126,7 +137,8 @@ export class KeyedSend {
   }
 
   /** The request has been handed to the connection, so the next one cannot overtake it there. */
-  noteWritten(): void {
+  noteWritten(brokerName: string, address: string): void {
+    if (this.state.lastBroker?.address !== address) this.state.lastBroker = { brokerName, address };
     if (this.phase !== 'due') return;
     this.enter('written');
     this.advance();

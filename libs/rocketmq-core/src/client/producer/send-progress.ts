@@ -108,8 +108,8 @@ export class SendProgress {
     return this.last?.kind === 'stored' || this.last?.kind === 'written';
   }
 
-  noteWritten(): void {
-    this.keyed?.noteWritten();
+  noteWritten(brokerName: string, address: string): void {
+    this.keyed?.noteWritten(brokerName, address);
   }
 
   note(attempt: Attempt): void {

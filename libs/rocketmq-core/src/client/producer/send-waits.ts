@@ -61,7 +61,7 @@ export class SendWaits {
   private readonly probes = new Map<SendProgress, string>();
   private readonly probed = new Set<string>();
   /** The function that wakes each pausing send, in the order of their pauses, with the destination whose probe it follows. */
-  private readonly pausing = new Map<() => void, string | undefined>();
+  private readonly pausing = new Map<() => void, { readonly send: SendProgress; readonly follows: string | undefined }>();
   private endsAtMs = Infinity;
 
   constructor(private readonly parts: WaitParts) {
@@ -74,7 +74,11 @@ export class SendWaits {
     const key = payload.shardingKey ?? hints.orderKey;
     if (key === undefined) return false;
     send.keyed = this.keyOrder.begin(`${payload.topic} ${key}`);
-    return send.keyed.isHeldBack;
+    // A new master would store this send ahead of the earlier ones that its predecessor has left unanswered.
+    const { lastBroker } = send.keyed;
+    return (
+      send.keyed.isHeldBack || (lastBroker !== undefined && this.parts.table.masterAddress(lastBroker.brokerName) !== lastBroker.address)
+    );
   }
 
   end(send: SendProgress): void {
@@ -297,7 +301,7 @@ export class SendWaits {
       };
       const timer = clock.after(Math.ceil(Math.min(delayMs, this.endsAtMs - clock.monotonic())), wake);
       this.signals.add(send.signal, wake);
-      this.pausing.set(wake, follows);
+      this.pausing.set(wake, { send, follows });
     });
   }
 
@@ -320,17 +324,17 @@ export class SendWaits {
     this.parts.sendQueue?.unpark(room);
   }
 
-  /** A probe that has failed wakes only its successor. */
+  /** A probe that has failed wakes only its successor, which takes its place. */
   private endProbe(send: SendProgress, hasSucceeded: boolean): void {
     const destination = this.probes.get(send);
     if (destination === undefined) return;
     this.probes.delete(send);
-    this.probed.delete(destination);
-    for (const [wake, follows] of this.pausing) {
-      if (follows !== destination) continue;
+    for (const [wake, pause] of this.pausing) {
+      if (pause.follows !== destination) continue;
       wake();
-      if (!hasSucceeded) return;
+      if (!hasSucceeded) return void this.probes.set(pause.send, destination);
     }
+    this.probed.delete(destination);
   }
 
   /** @returns why the send must not wait any longer, if its caller has aborted it or its producer is shutting down */
