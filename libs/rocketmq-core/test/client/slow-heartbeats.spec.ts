@@ -1,6 +1,6 @@
 import { ClientInstance, type PushConsumer } from '../../src/client/index.js';
 import { QueryConsumerOffset, ResponseCode, UnregisterClient, UpdateConsumerOffset } from '../../src/protocol/index.js';
-import { silentLogger } from '../../src/runtime/index.js';
+import { silentLogger, sleep, SystemClock } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { ScriptedBroker } from './scripted-broker.js';
 
@@ -31,6 +31,14 @@ describe('a new group that starts at the end, at a broker that creates groups as
     broker.commitCode = ResponseCode.SUCCESS;
     broker.requests.length = 0;
   }
+
+  it('has stored its position when it has started, although its heartbeat took far longer than the timeout', async () => {
+    const consumer = await newConsumer(3000);
+    broker.heartbeatGate = sleep(new SystemClock(), 10_000).then(createGroup);
+    await consumer.start();
+    expect(broker.requests).toContain(UpdateConsumerOffset.name);
+    expect([broker.commitCode, client.reachability]).toEqual([ResponseCode.SUCCESS, 'connected']);
+  });
 
   it('does not start if the broker responds but never finishes the heartbeat', async () => {
     const consumer = await newConsumer(200);
