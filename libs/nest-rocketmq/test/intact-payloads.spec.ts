@@ -208,7 +208,7 @@ describe('a value that JSON would lose', () => {
       [typed(z.number()), NaN, 'is not valid'],
       [typed(z.unknown()), NaN, 'not a finite number'],
       ['users', 1n, 'BigInt'],
-      ['users', Buffer.alloc(5_000_000), 'maxMessageSize'],
+      ['users', Buffer.alloc(65 << 20), 'maxMessageSize'],
     ];
     for (const [destination, refused, reason] of refusals) {
       const report = jest.spyOn(connection.unwrap().failedSends, 'report');

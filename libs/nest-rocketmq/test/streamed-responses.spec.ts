@@ -94,7 +94,7 @@ describe('a streamed response', () => {
         return concat(of(1), endless).pipe(finalize(() => unsubscribed.add(true)));
       }
     }
-    const { client, template } = await apps.started({ controllers: [Limits] });
+    const { client, template } = await apps.started({ controllers: [Limits] }, { producer: { maxMessageSize: 4 << 20 } });
     const internal = failure('Internal server error');
     expect(await seen(client.send('limits:unwritable', 1))).toEqual({ values: [1], error: internal });
     expect(await seen(client.send('limits:large', 1))).toEqual({ values: [], error: internal });
