@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { ClientInstance, type PushConsumer } from '../../src/client/index.js';
 import { QueryConsumerOffset, ResponseCode, UnregisterClient, UpdateConsumerOffset } from '../../src/protocol/index.js';
 import { silentLogger, sleep, SystemClock } from '../../src/runtime/index.js';
@@ -64,6 +65,18 @@ describe('a new group that starts at the end, at a broker that creates groups as
       ),
     );
     expect(broker.requests).toContain(UpdateConsumerOffset.name);
+  });
+
+  it('takes the queues of a lite pull subscription whose position could not be stored', async () => {
+    await newConsumer(1500);
+    const consumer = client.litePullConsumer({ group: 'L', consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET' });
+    await consumer.start();
+    const rebalance = jest.spyOn(consumer, 'rebalance');
+    broker.unanswered.add(QueryConsumerOffset.name);
+    await expect(consumer.subscribe('T')).rejects.toThrow('failed to store where the group L starts in T');
+    expect(rebalance).toHaveBeenCalled();
+    broker.unanswered.clear();
+    await eventually(() => consumer.assignment.length === 1);
   });
 
   it('starts if the broker answers the heartbeat but does not create the group', async () => {

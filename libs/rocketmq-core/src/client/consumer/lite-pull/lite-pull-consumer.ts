@@ -155,6 +155,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
    * Subscribes to a topic, or changes the selector of a subscription. Allowed before and after the start.
    * @param selector `*` for all messages, tags joined by `||`, or the result of `byTag` or `bySql`
    * @throws InvalidInput; OperationFailed `refused` when queues are assigned to this consumer
+   * @throws OperationFailed when a running consumer cannot store where it starts in the topic. The subscription is in effect nevertheless
    */
   async subscribe(topic: string, selector: string | MessageSelector = '*'): Promise<void> {
     this.lifecycle.assertNotStopped();
@@ -163,8 +164,7 @@ export class LitePullConsumer implements AsyncIterable<ReceivedMessage>, GroupCo
     this.lifecycle.peers.refresh();
     await this.lifecycle.watch(topic);
     await this.parts.membership.announce();
-    await this.lifecycle.storeStarts([topic], this.parts.offsets, this.parts.clock.now());
-    this.rebalance();
+    await this.lifecycle.storeStarts([topic], this.parts.offsets, this.parts.clock.now()).finally(() => this.rebalance());
   }
 
   /** Ends the subscription and gives up the queues of the topic. */
