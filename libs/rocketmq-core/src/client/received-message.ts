@@ -25,11 +25,11 @@ export interface PulledMessage {
   readonly localFailures: number;
 }
 
-/** Size limit of a decompressed body, bytes, which protects the process. Producers send nothing larger. */
-export const PLAIN_BODY_SIZE_MAX = 64 * 1024 * 1024;
+/** Size limit of a decompressed body, bytes: far above the limits of producers, and low enough to protect the process. */
+const BODY_SIZE_MAX = 64 * 1024 * 1024;
 
 /** @throws ProtocolViolation when the body cannot be decompressed */
-export function plainBody(message: Pick<MessageExt, 'body' | 'sysFlag'>, sizeMax = PLAIN_BODY_SIZE_MAX): Buffer {
+export function plainBody(message: Pick<MessageExt, 'body' | 'sysFlag'>, sizeMax = BODY_SIZE_MAX): Buffer {
   if (!isCompressed(message.sysFlag)) return message.body;
   const type = compressionType(message.sysFlag);
   if (type === undefined) throw new ProtocolViolation('the body has an unknown compression type');

@@ -21,17 +21,17 @@ describe('a producer without maxMessageSize, at a broker that accepts 6 MiB', ()
   afterAll(() => cluster.stop());
 
   it('delivers whatever that broker accepts after compression', async () => {
-    for (const message of [noise(5), zeros(64)]) await producer.send(message);
+    for (const message of [noise(5), zeros(16)]) await producer.send(message);
     const sizes = new Inbox<number>();
     const subscriptions = new Map([['T', '*']]);
     await client.pushConsumer({ group: 'G', subscriptions, orderly: true, onMessage: ({ body }) => sizes.add(body.length) }).start();
-    expect(await sizes.until(2)).toEqual([5 * MIB, 64 * MIB]);
+    expect(await sizes.until(2)).toEqual([5 * MIB, 16 * MIB]);
   });
 
   it.each([
     ['the broker refuses', () => noise(7), refusal('SendFailed', "the broker's maxMessageSize of 6291456 bytes")],
     ['fits into no request', () => noise(16), refusal('InvalidInput', "whatever the broker's maxMessageSize is")],
-    ['no consumer would decompress', () => zeros(65), refusal('InvalidInput', 'maxMessageSize')],
+    ['the gRPC gateway would not decompress', () => zeros(17), refusal('InvalidInput', 'maxMessageSize')],
   ])('names the setting for a body that %s', async (_, message, expected) => {
     await expect(producer.send(message())).rejects.toMatchObject(expected);
   });
@@ -41,7 +41,7 @@ describe('a producer without maxMessageSize, at a broker that accepts 6 MiB', ()
     await expect(producer.sendOneway(noise(5))).rejects.toMatchObject(expected);
     const later = (message: ReturnType<typeof noise>, options = {}) =>
       client.messageCheck({ group: 'P', ...options })(message, undefined, 'ID');
-    expect(() => later(noise(5))).toThrow(expect.objectContaining(expected) as Error);
-    expect([later(zeros(5)), later(noise(5), { maxMessageSize: 6 * MIB })]).toEqual([undefined, undefined]);
+    expect(() => later(zeros(5))).toThrow(expect.objectContaining(refusal('InvalidInput', 'maxMessageSize')) as Error);
+    expect([later(zeros(4)), later(noise(5), { maxMessageSize: 6 * MIB })]).toEqual([undefined, undefined]);
   });
 });

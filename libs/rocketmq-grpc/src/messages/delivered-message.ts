@@ -1,9 +1,9 @@
 // Turns a stored message into that of an SDK. As Java: GrpcConverter.buildMessage.
 import { hash } from 'node:crypto';
-import { MIB } from 'rocketmq-core/internal/base';
 import {
   compressionType,
   decompress,
+  defaultFrameLimits,
   formatHost,
   formatIp,
   isCompressed,
@@ -18,8 +18,8 @@ import type { Encodable } from '../wire/schema.js';
 import { timeOf, withinCalendar } from '../wire/times.js';
 import { messageTypeOf, TRACEPARENT } from './message-type.js';
 
-/** The size of the largest remoting frame. */
-const UNPACKED_SIZE_MAX = 16 * MIB;
+/** The size of the largest remoting frame, which is also the largest body that our producers compress. */
+const UNPACKED_SIZE_MAX = defaultFrameLimits.frameSizeMax;
 
 type Properties = MessageExt['properties'];
 
