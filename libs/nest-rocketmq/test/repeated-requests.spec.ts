@@ -1,8 +1,11 @@
 // What the duplicate of a request gets from an idempotent handler. The stores have their own tests in backend/replies.suite.ts.
 import 'reflect-metadata';
+import { jest } from '@jest/globals';
 import { Controller, Injectable, UseGuards, UseInterceptors, type CallHandler, type ExecutionContext } from '@nestjs/common';
+import { ExecutionContextHost } from '@nestjs/core/helpers/execution-context-host.js';
+import { InterceptorsConsumer } from '@nestjs/core/interceptors/interceptors-consumer.js';
 import { RpcException } from '@nestjs/microservices';
-import { EMPTY, lastValueFrom, map, of, range } from 'rxjs';
+import { defer, EMPTY, lastValueFrom, map, of, range } from 'rxjs';
 import {
   AlreadyHandledError,
   Idempotent,
@@ -14,6 +17,7 @@ import {
   type Codec,
   type IdempotencyStore,
   type IdempotentOptions,
+  type RocketMQContext,
   type RuntimeListener,
 } from '../src/index.js';
 import { Arrivals, signal } from './listening.js';
@@ -98,6 +102,56 @@ describe('the duplicate of a request', () => {
     expect([await ask(), await stream()]).toEqual([2, { values: [1, undefined, 2] }]);
   });
 
+  it('passes the guards although it has the message id of the first request', async () => {
+    const guard = { canActivate: (context: ExecutionContext) => context.switchToRpc().getData<string>() === 'ann' };
+    const ids: string[] = [];
+    const key = (_: unknown, context: RocketMQContext) => (ids.push(context.getMessage().messageId), 'order');
+    @Injectable()
+    @UseGuards(guard)
+    class Guarded {
+      @Idempotent({ store: new MemoryIdempotencyStore(), key })
+      @RocketMQListener({ topic: 'reused-id', group: 'reused-id' })
+      pay() {
+        return 'secret';
+      }
+    }
+    const { client, connection } = await apps.started({ providers: [Guarded] });
+    // As Java's producer does with a message object that is sent again.
+    const producer = (await connection.producer()) as unknown as { check: (...args: unknown[]) => unknown };
+    const check = producer.check.bind(producer);
+    jest
+      .spyOn(producer, 'check')
+      .mockImplementation((message, options, kind) => check(message, options, { ...(kind as object), messageId: 'SAME' }));
+    const ask = (user: string) => seen(client.send('reused-id', user));
+    const reply = { values: ['secret'] };
+    expect([await ask('ann'), await ask('eve'), await ask('ann')]).toMatchObject([
+      reply,
+      { values: [], error: { status: 'error' } },
+      reply,
+    ]);
+    expect(ids).toEqual(['SAME', 'SAME', 'SAME']);
+  });
+
+  it('gets the reply with a copy of Nest whose stages are not recorded', async () => {
+    let calls = 0;
+    @Controller()
+    class Copied {
+      @Idempotent({ store: new MemoryIdempotencyStore(), key: String })
+      @onRequest('unrecorded')
+      pay() {
+        return (calls += 1);
+      }
+    }
+    const { client } = await apps.started({ controllers: [Copied] });
+    const unrecorded: InterceptorsConsumer['intercept'] = async (...[[first], args, , , next]) =>
+      first!.intercept(new ExecutionContextHost(args), { handle: () => defer(next) });
+    const intercept = jest.spyOn(InterceptorsConsumer.prototype, 'intercept').mockImplementation(unrecorded);
+    const replies = [await seen(client.send('unrecorded', 1)), await seen(client.send('unrecorded', 1))];
+    const interceptions = intercept.mock.calls.length;
+    intercept.mockRestore();
+    expect([replies, interceptions]).toEqual([[{ values: [1] }, { values: [1] }], 2]);
+  });
+
   it('passes the guards, but not the interceptors, on a controller and on a provider', async () => {
     const guard = { canActivate: (context: ExecutionContext) => context.switchToRpc().getData<{ user: string }>().user === 'ann' };
     const wrapper = { intercept: (_: unknown, next: CallHandler) => next.handle().pipe(map((data: unknown) => ({ data }))) };
@@ -148,6 +202,12 @@ describe('a request whose reply was not stored', () => {
       { values: [0, 1, 2, 3] },
       { values: [], error: expect.any(AlreadyHandledError) as unknown },
     ]);
+  });
+
+  it('stores only as many values as a redelivery can send together with the end of the stream', async () => {
+    const { ask } = await listening((count) => range(1, count), { replyBytesMax: 1 << 20 });
+    expect([await ask(9999, 20_000), await ask(9999, 20_000)]).toEqual([9999, 9999]);
+    expect([await ask(10_000, 20_000), await ask(10_000)]).toEqual([10_000, expect.any(AlreadyHandledError)]);
   });
 
   it('stores nothing with replyBytesMax: 0, and logs no warning', async () => {

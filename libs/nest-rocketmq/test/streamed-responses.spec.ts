@@ -4,10 +4,20 @@ import { Catch, Controller, Injectable, UseFilters, UseInterceptors, type CallHa
 import { ModulesContainer } from '@nestjs/core';
 import { Ctx } from '@nestjs/microservices';
 import { createReply, type ReceivedMessage } from 'rocketmq-core/client';
+import { REPLY_GROUP } from 'rocketmq-core/internal/protocol';
 import { concat, finalize, map, of, range, Subject, throwError } from 'rxjs';
 import { MemoryDatabase } from '../src/stand-in/memory-database.js';
 import { MemoryLimits } from '../src/stand-in/foreign-transactions.js';
-import { Idempotent, Retry, RetryException, RocketMQConnection, RocketMQContext, RocketMQListener, RocketMQRecord } from '../src/index.js';
+import {
+  AlreadyHandledError,
+  Idempotent,
+  Retry,
+  RetryException,
+  RocketMQConnection,
+  RocketMQContext,
+  RocketMQListener,
+  RocketMQRecord,
+} from '../src/index.js';
 import { Arrivals } from './listening.js';
 import { failure, onRequest, PatternApps, seen, SOON } from './pattern-apps.js';
 
@@ -164,6 +174,8 @@ describe('a streamed response', () => {
     `"${stream}${index}"`,
     { NEST_REPLY_STREAM: stream, NEST_REPLY_INDEX: String(index), ...(!isLast && { NEST_REPLY_MORE: 'true' }) },
   ];
+  const inGroup = (group: string, [body, properties]: Reply): Reply => [body, { ...properties, [REPLY_GROUP]: group }];
+  const alreadyHandled: Reply = ['{"code":"ROCKETMQ_ALREADY_HANDLED"}', { ...part('b', 0, true)[1], NEST_REPLY_ERROR: 'true' }];
   const noReply = expect.objectContaining({ name: 'NoReply' }) as unknown;
 
   it.each<[string, Reply[], object]>([
@@ -171,6 +183,16 @@ describe('a streamed response', () => {
     ['ignores a second delivery', [part('a', 0), part('b', 0), part('b', 1, true), part('a', 1, true)], { values: ['a0', 'a1'] }],
     ['fails when its handler has restarted', [part('a', 0), part('b', 0), part('b', 1, true)], { values: ['a0'], error: noReply }],
     ['is not ended by a single reply to a second delivery', [part('a', 0), ['"one"'], part('a', 1, true)], { values: ['a0', 'a1'] }],
+    [
+      'fails at once when its redelivery finds no stored reply',
+      [inGroup('g:partial', part('a', 0)), inGroup('g', alreadyHandled)],
+      { values: ['a0'], error: expect.any(AlreadyHandledError) as unknown },
+    ],
+    [
+      'is not ended when another group finds no stored reply',
+      [inGroup('g:partial', part('a', 0)), inGroup('other', alreadyHandled), inGroup('g', part('a', 1, true))],
+      { values: ['a0', 'a1'] },
+    ],
     ['may be a single reply, as Java sends it', [['"one"']], { values: ['one'] }],
     ['may be a single error', [[JSON.stringify(failure('no')), { NEST_REPLY_ERROR: 'true' }]], { values: [], error: failure('no') }],
     [

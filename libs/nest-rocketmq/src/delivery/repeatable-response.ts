@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { PropertyName } from 'rocketmq-core/internal/protocol';
 import { from, isObservable, tap, type Observable } from 'rxjs';
 import { asError } from '../common/errors.js';
 import type { ReplyRecorder } from '../listener/call-state.js';
@@ -23,6 +24,9 @@ interface RepeatableParts {
 
 /** Sends nothing. A rehearsal uses it for a call whose process crashes before the reply. */
 export const LOST_RESPONSE: Response = { observe: (stream) => stream, reset: () => undefined, end: () => Promise.resolve() };
+
+/** A redelivery adds one value to end the stream, and all of them wait to be sent at once. */
+const VALUES_MAX = PENDING_MAX - 1;
 
 /** The values of one call. An encoding that has failed is `undefined`. */
 class Recording {
@@ -71,13 +75,13 @@ export class RepeatableResponse implements Response, ReplyRecorder {
 
   async textOf(result: unknown): Promise<string | undefined> {
     const { recording } = this;
-    const { context, bytesMax, warn } = this.parts;
+    const { bytesMax, warn } = this.parts;
     if (bytesMax === 0) return undefined;
     const isVoid = result === undefined || isOutcome(result);
     if (!isVoid && !Object.is(result, recording.last)) this.record(result);
     const values = await Promise.all(recording.values);
     if (recording.hasTooMany || recording.bytes > bytesMax) {
-      const excess = recording.bytes > bytesMax ? `is larger than replyBytesMax (${bytesMax})` : `has more than ${PENDING_MAX} values`;
+      const excess = recording.bytes > bytesMax ? `is larger than replyBytesMax (${bytesMax})` : `has more than ${VALUES_MAX} values`;
       warn(
         `a reply was not stored, because it ${excess}. A duplicate of its request fails with AlreadyHandledError. ` +
           'Return less, or set replyBytesMax in @Idempotent. With 0, no reply is stored, and this warning is not logged',
@@ -87,7 +91,7 @@ export class RepeatableResponse implements Response, ReplyRecorder {
     // The replier reports a value that cannot be encoded.
     if (!values.every((value) => value !== undefined)) return undefined;
     this.parts.rehearsed?.noteReply(JSON.stringify(values));
-    return JSON.stringify({ request: context.getMessage().messageId, stream: this.streamId, values, isVoid } satisfies StoredReply);
+    return JSON.stringify({ request: this.requestId, stream: this.streamId, values, isVoid } satisfies StoredReply);
   }
 
   async repeat(text: string | undefined): Promise<unknown> {
@@ -129,7 +133,13 @@ export class RepeatableResponse implements Response, ReplyRecorder {
   }
 
   private isRedelivery({ request }: StoredReply): boolean {
-    return request === this.parts.context.getMessage().messageId;
+    return request === this.requestId;
+  }
+
+  /** Java's producer keeps the id of a message object that is sent again, but gives each request a new correlation id. */
+  private get requestId(): string {
+    const { messageId, properties } = this.parts.context.getMessage();
+    return `${messageId} ${properties.get(PropertyName.CORRELATION_ID) ?? ''}`;
   }
 
   /** Encodes the value at once, because the handler may change it. */
@@ -137,7 +147,7 @@ export class RepeatableResponse implements Response, ReplyRecorder {
     const { recording } = this;
     const { bytesMax, encode } = this.parts;
     recording.last = value;
-    recording.hasTooMany ||= recording.values.length === PENDING_MAX;
+    recording.hasTooMany ||= recording.values.length === VALUES_MAX;
     if (bytesMax === 0 || recording.hasTooMany || recording.bytes > bytesMax) return;
     const store = async () => {
       if (value === undefined) return null;

@@ -5,7 +5,7 @@ import { EncodedPayload, type Encoded } from '../topics/codec.js';
 type StoredValue = readonly [body: string, properties?: Readonly<Record<string, string>>] | null;
 
 export interface StoredReply {
-  /** The id of the message that was handled. */
+  /** The message id and the correlation id of the request that was handled. */
   readonly request: string;
   /** Identifies the stream of replies, so that a redelivery can continue it. */
   readonly stream: string;

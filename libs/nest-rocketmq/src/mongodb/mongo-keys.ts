@@ -176,7 +176,10 @@ export class MongoKeys implements BatchStore {
     };
     const finish = async (options: Document) => {
       const text = entry.reply?.produced;
-      const done = [{ $replaceWith: { ...own, ...(text !== undefined && { reply: literal(text) }), expiresAt: inMs(entry.ttlMs) } }];
+      const row = { ...own, ...(text !== undefined && { reply: literal(text) }), expiresAt: inMs(entry.ttlMs) };
+      // If another call has recorded the key meanwhile, its reply stays.
+      const isDone = { $and: [{ $not: ['$token'] }, { $gt: ['$expiresAt', '$$NOW'] }] };
+      const done = [{ $replaceWith: { $cond: [isDone, '$$ROOT', row] } }];
       for (const _id of ids) await rows.updateOne({ _id }, done, { ...options, upsert: true });
     };
     return { acquire: () => server.run(acquire), finish: () => server.run(finish), release: () => server.run(release) };

@@ -61,7 +61,10 @@ export const methodRecorder: NestInterceptor = {
     if (!isRocketMQContext(context)) return next.handle();
     const { callState: state } = context;
     // The method of a duplicate must not run, even with a copy of Nest whose stages are not recorded.
-    if (state.guardCheck !== undefined) return EMPTY;
+    if (state.guardCheck !== undefined) {
+      state.guardCheck.hasPassed = true;
+      return EMPTY;
+    }
     const { transaction } = state;
     state.beginMethod();
     const observer = new MethodObserver(state);

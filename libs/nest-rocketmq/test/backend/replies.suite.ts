@@ -1,3 +1,4 @@
+import { eventually } from 'rocketmq-core/internal/testing';
 import { of } from 'rxjs';
 import { AlreadyHandledError, RocketMQClient, RocketMQConnection } from '../../src/index.js';
 import { signal } from '../listening.js';
@@ -12,7 +13,29 @@ const requestOf = (key: string, produced?: string) => ({
   reply: { produced, stored: undefined as string | undefined },
 });
 
+/** For a backend whose leases can expire while their calls run, which those of the stand-in cannot. */
+export function lostLeaseContract(start: StartStage): void {
+  it.each(['late', undefined])('keeps the reply of the winner when a call that has lost its lease ends with %s', async (late) => {
+    const store = (await start()).keys.withoutTransaction()!;
+    await store.run({ ...requestOf('lost', late), leaseMs: 1 }, async () => {
+      await eventually(async () => (await store.run(requestOf('lost', 'winner'), succeed)) === 'ran');
+    });
+    const duplicate = requestOf('lost');
+    expect([await store.run(duplicate, decline), duplicate.reply.stored]).toEqual(['done', 'winner']);
+  });
+}
+
 export function repliesContract(start: StartStage): void {
+  it('prolongs a reply together with its key', async () => {
+    const { keys } = await start();
+    await keys.run({ ...requestOf('prolonged', 'a reply'), fingerprint: 'first', ttlMs: 3000 }, succeed);
+    expect(await keys.fingerprintOf({ ...entryOf('prolonged'), fingerprint: 'second' })).toBe('first');
+    await keys.run({ ...entryOf('witness'), ttlMs: 3000 }, succeed);
+    await eventually(async () => (await keys.run(entryOf('witness'), succeed)) === 'ran');
+    const duplicate = requestOf('prolonged');
+    expect([await keys.run(duplicate, decline), duplicate.reply.stored]).toEqual(['done', 'a reply']);
+  });
+
   describe.each([true, false])('with transaction: %s', (transaction) => {
     it('gives a repeated request the first reply, and callers that arrive together the same one', async () => {
       const { template, nextTopic, listen, listenerWarnings } = await start();

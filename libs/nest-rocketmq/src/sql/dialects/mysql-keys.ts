@@ -89,8 +89,10 @@ function repliesIn(table: string): ReplySql {
   return {
     addReplyColumn: `ALTER TABLE ${table} ADD COLUMN reply mediumblob`,
     async replyTable(query) {
-      isFound ||= rowsOf(await query(hasColumn)).length > 0;
-      return isFound ? table : undefined;
+      const exists = isFound || rowsOf(await query(hasColumn)).length > 0;
+      // Without a schema, the name may lead to the table of another tenant in each transaction.
+      if (schema !== undefined) isFound = exists;
+      return exists ? table : undefined;
     },
     async saveReply(query, _, { group, key }, reply) {
       const save = `UPDATE ${table} SET reply = CONCAT(${owner}, CAST(? AS BINARY)) WHERE id = ?`;

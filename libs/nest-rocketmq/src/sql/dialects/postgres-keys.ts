@@ -28,14 +28,25 @@ function fingerprintPrefix(key: string): string {
   return `${stored.length > KEY_LENGTH_MAX / 2 ? hashOf(key) : stored}#0_`;
 }
 
-function fingerprintsIn(table: string): KeySql['fingerprintOf'] {
+/** Whether the column `reply` belongs to the present claim of its key. */
+const IS_CURRENT_REPLY = `split_part(reply, ' ', 1)::numeric > extract(epoch FROM now())`;
+
+function fingerprintsIn(table: string, replies: ReplySql): KeySql['fingerprintOf'] {
   const find = `SELECT message_key FROM ${table} WHERE consumer_group = $1 AND message_key > $2 AND message_key < $3 ORDER BY expires_at DESC`;
   const read = `SELECT to_jsonb(stored) ->> 'fingerprint' AS own FROM ${table} AS stored WHERE consumer_group = $1 AND message_key = $2`;
   const prolong = `UPDATE ${table} SET expires_at = greatest(expires_at, ${inMs('$3')}) WHERE consumer_group = $1 AND message_key = $2`;
   return async (query, { group, key, ttlMs, fingerprint }) => {
+    const prolongKey = async () => {
+      await query(prolong, [group, storedKey(key), ttlMs]);
+      const name = await replies.replyTable(query);
+      if (name === undefined) return;
+      const prolongReply = `UPDATE ${name} SET reply = ${CLAIM_TIME} || substr(reply, strpos(reply, ' '))
+        WHERE consumer_group = $1 AND message_key = $2 AND ${IS_CURRENT_REPLY}`;
+      await query(prolongReply, [group, storedKey(key)]);
+    };
     const [{ own = null } = {}] = rowsOf<{ own?: string | null }>(await query(read, [group, storedKey(key)]));
     if (own !== null) {
-      if (own !== fingerprint) await query(prolong, [group, storedKey(key), ttlMs]);
+      if (own !== fingerprint) await prolongKey();
       return own;
     }
     const prefix = fingerprintPrefix(key);
@@ -44,7 +55,7 @@ function fingerprintsIn(table: string): KeySql['fingerprintOf'] {
     const found = rows.map((row) => row.message_key).find((name) => name.startsWith(prefix));
     if (found === undefined) return undefined;
     // In the order in which a claim locks the two rows.
-    if (found !== `${prefix}${fingerprint}`) for (const name of [storedKey(key), found]) await query(prolong, [group, name, ttlMs]);
+    if (found !== `${prefix}${fingerprint}`) await prolongKey().then(() => query(prolong, [group, found, ttlMs]));
     return found.slice(prefix.length);
   };
 }
@@ -201,7 +212,6 @@ const REPLY_TABLE = `SELECT format('%I.%I', nspname, relname) AS name FROM pg_at
 /** The column holds the time at which the claim expires, a space and the reply. The key cannot be claimed again before that time. */
 function repliesIn(table: string): ReplySql {
   const ofKey = 'WHERE consumer_group = $1::text AND message_key = $2::text';
-  const isCurrent = `split_part(reply, ' ', 1)::numeric > extract(epoch FROM now())`;
   let found: string | undefined;
   // A migration may have been reverted.
   const forget = (error: unknown) => {
@@ -223,7 +233,7 @@ function repliesIn(table: string): ReplySql {
       );
     },
     async readReply(query, name, { group, key }) {
-      const read = `SELECT CASE WHEN ${isCurrent} THEN reply END AS reply FROM ${name} ${ofKey}`;
+      const read = `SELECT CASE WHEN ${IS_CURRENT_REPLY} THEN reply END AS reply FROM ${name} ${ofKey}`;
       const text = rowsOf<{ reply: string | null }>(await query(read, [group, storedKey(key)]).then(undefined, forget), 'reply')[0]?.reply;
       return text?.slice(text.indexOf(' ') + 1);
     },
@@ -232,7 +242,7 @@ function repliesIn(table: string): ReplySql {
 
 export function keys(table: string, searchPath?: SearchPath): KeySql {
   const copies = searchPath && copyCheck(table, searchPath);
-  const [insert, confirm] = [inserter(table, copies), returningProof(table)];
+  const [insert, confirm, replies] = [inserter(table, copies), returningProof(table), repliesIn(table)];
   const claimed = `FROM ${table} WHERE consumer_group = $1 AND message_key = $2 AND ${CLAIM_TIME} = $3`;
   return {
     schema: [
@@ -248,10 +258,10 @@ export function keys(table: string, searchPath?: SearchPath): KeySql {
     ],
     probe: `SELECT consumer_group, message_key, ${CLAIM_TIME} FROM ${table} LIMIT 0`,
     purge: purgeOf(table),
-    fingerprintOf: fingerprintsIn(table),
+    fingerprintOf: fingerprintsIn(table, replies),
     read: readerOf(table),
     ...leasesIn(table, confirm, copies),
-    ...repliesIn(table),
+    ...replies,
     async claim(query, entries) {
       const group = entries[0]?.group;
       const { wanted, inserted } = await insert(query, entries);

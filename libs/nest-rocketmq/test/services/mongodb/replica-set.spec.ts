@@ -2,6 +2,8 @@ import mongoose from 'mongoose';
 import { mongodbAdapter, RocketMQDatabaseModule } from '../../../src/index.js';
 import { backendContract } from '../../backend/backend.suite.js';
 import { orderedSends } from '../../backend/ordered-sends.suite.js';
+import { lostLeaseContract } from '../../backend/replies.suite.js';
+import { stageOf } from '../../backend/stage.js';
 import { clientOptions } from './client-options.suite.js';
 import { MongoWorld } from './mongo-world.js';
 import { mongooseCode } from './mongoose.suite.js';
@@ -13,6 +15,7 @@ describe('the MongoDB backend', () => {
   const world = new MongoWorld();
   // This relay never polls during a test, so each commit has to wake it.
   backendContract((rocketmq) => world.start({ rocketmq, relay: { pollIntervalMs: 86_400_000 } }));
+  describe('with a lost lease', () => lostLeaseContract(() => stageOf((rocketmq) => world.start({ rocketmq }))));
   describe('with Mongoose 9', () => mongooseCode(world, () => Promise.resolve(mongoose)));
   describe('with data of the application', () => mongoTransactions(world));
   describe('with messages in its outbox', () => mongoOutbox(world));
