@@ -43,11 +43,6 @@ function asksForChange(key: string, wanted: unknown, values: object): boolean {
   return wanted !== (Reflect.get(values, key) ?? UNSET[key]);
 }
 
-function departsFromApacheDefault(name: string, value: string): boolean {
-  const fallback = apacheSettings.get(name)?.fallback;
-  return fallback !== undefined && fallback !== value.trim().toLowerCase();
-}
-
 /** What the settings that may be empty do then. */
 const UNSET: Readonly<Record<string, unknown>> = {
   authorizationEnabled: false,
