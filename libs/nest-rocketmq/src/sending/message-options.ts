@@ -51,7 +51,7 @@ export interface MessageOptions extends DelayOptions {
   readonly part?: string | number;
   /** How the payload is encoded. Default: the codec of the typed topic, otherwise that of the connection. */
   readonly codec?: Codec;
-  /** The time limit for the whole call in milliseconds, including its retries and the wait for a reply. Default 3000. */
+  /** The time limit for the whole call in milliseconds, including its retries and the wait for a reply. Default 3000, and 30000 for `ClientProxy.send`. */
   readonly timeoutMs?: number;
   /** Aborts the call. */
   readonly signal?: AbortSignal;
