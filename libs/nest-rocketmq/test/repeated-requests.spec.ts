@@ -72,6 +72,29 @@ describe('the duplicate of a request', () => {
     expect([await replies, apps.warnings]).toEqual([[1, 1], []]);
   });
 
+  it('leaves room for other requests, and does not hold up a shutdown, while a crashed process has its key', async () => {
+    const looks = new Arrivals<true>();
+    const store: IdempotencyStore = {
+      run: (entry, work) =>
+        entry.key === '1' ? (looks.add(true), Promise.resolve({ leaseLeftMs: 600_000 })) : work().then(() => 'ran' as const),
+    };
+    const { app, topic, ask } = await listening((value) => value, { store });
+    const { template } = await apps.started({});
+    const left = Array.from({ length: 20 }, () => new AbortController());
+    const duplicates = Promise.allSettled(left.map(({ signal }) => template.sendAndReceive(topic, 1, { timeoutMs: 600_000, signal })));
+    await looks.atLeast(40);
+    expect(await ask(2, 20_000)).toBe(2);
+    await app.close();
+    expect(app.get(RocketMQConnection).drainTimeoutMs).toBeGreaterThan(0);
+    for (const caller of left) caller.abort();
+    await duplicates;
+  });
+
+  it('gets the reply of a quick call although it has come in a burst', async () => {
+    const { ask, connection } = await listening(() => new Promise((resolve) => connection.clock.after(50, () => resolve(7))));
+    expect(new Set(await Promise.all(Array.from({ length: 20 }, () => ask(1, 20_000))))).toEqual(new Set([7]));
+  });
+
   it('gets the reply from a custom store that saves it', async () => {
     const rows = new Map<string, string | undefined>();
     const store: IdempotencyStore = {

@@ -10,6 +10,9 @@ const REMEMBERED_MAX = 10_000;
 const TURN_PAUSE_MS = 100;
 const TURN_TIMEOUT_MS = 10_000;
 const REQUEST_PAUSE_MAX_MS = 500;
+/** Every duplicate of a request may wait this long, so that a burst of them gets the reply of a quick call. */
+const BRIEF_WAIT_MS = 500;
+const DEFAULT_CONCURRENCY = 20;
 
 const pauseAfter = (waitedMs: number) => Math.max(TURN_PAUSE_MS, Math.round(waitedMs / 4));
 
@@ -38,11 +41,13 @@ export class CheckedStore implements IdempotencyStore {
   readonly differing = new WeakSet<IdempotencyEntry>();
   /** The keys that this process has handled lately, the oldest first. Kept only where the store cannot provide the same knowledge. */
   private readonly handled = new Map<string, { readonly fingerprint: string | undefined; readonly endMs: number }>();
+  /** The duplicates of requests that are waiting for longer than `BRIEF_WAIT_MS`. */
+  private readonly waiting = new Set<IdempotencyEntry>();
 
   constructor(
     private readonly store: BatchStore,
-    private readonly listener: { readonly name: string },
-    private readonly connection: Pick<RocketMQConnection, 'clock' | 'repeatedLog'>,
+    private readonly listener: { readonly name: string; readonly concurrency?: number | undefined },
+    private readonly connection: Pick<RocketMQConnection, 'clock' | 'repeatedLog' | 'isEnding'>,
     /** Whether a copy waits briefly for the running call, as it would for a transaction. */
     private readonly waitsForCopies = false,
   ) {}
@@ -95,16 +100,30 @@ export class CheckedStore implements IdempotencyStore {
     }
   }
 
-  /** A redelivery would come too late for the caller of a request, so the request waits for the running call as long as its caller does. */
+  /**
+   * A redelivery would come too late for the caller of a request, so the request waits for the running call as long as its caller does. The process
+   * of that call may have died, so these waits must neither hold up a shutdown nor take more than half of the listener's concurrency.
+   */
   private async runForCaller(entry: IdempotencyEntry, work: () => Promise<void>, first: IdempotencyResult): Promise<IdempotencyResult> {
     const { clock } = this.connection;
     const { timeoutMs = 0, signal } = entry.reply ?? {};
     const sinceMs = clock.monotonic();
-    for (let result = first; ; result = await this.runInStore(entry, work)) {
-      const waitedMs = clock.monotonic() - sinceMs;
-      if (result === 'ran' || result === 'done' || waitedMs >= timeoutMs) return result;
-      await sleep(clock, Math.min(pauseAfter(waitedMs), REQUEST_PAUSE_MAX_MS), signal);
+    try {
+      for (let result = first; ; result = await this.runInStore(entry, work)) {
+        const waitedMs = clock.monotonic() - sinceMs;
+        if (result === 'ran' || result === 'done' || waitedMs >= timeoutMs) return result;
+        if (waitedMs >= BRIEF_WAIT_MS && !this.admitsLongWait(entry)) return result;
+        await sleep(clock, Math.min(pauseAfter(waitedMs), REQUEST_PAUSE_MAX_MS), signal);
+      }
+    } finally {
+      this.waiting.delete(entry);
     }
+  }
+
+  private admitsLongWait(entry: IdempotencyEntry): boolean {
+    const { concurrency = DEFAULT_CONCURRENCY } = this.listener;
+    if (this.waiting.size + 1 <= concurrency / 2) this.waiting.add(entry);
+    return this.waiting.has(entry) && !this.connection.isEnding;
   }
 
   private async differsFromHolder(entry: IdempotencyEntry): Promise<boolean> {
