@@ -45,6 +45,8 @@ export interface ReplyAddress {
   readonly clientId: string;
   /** How long the requester waits for the reply, milliseconds, as the request says. */
   readonly ttl?: string | undefined;
+  /** Whether the requester is a client of this library. @internal */
+  readonly reconnects?: boolean | undefined;
 }
 
 /** The common fields of received messages and replies. */

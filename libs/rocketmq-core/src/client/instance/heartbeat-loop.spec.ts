@@ -168,3 +168,17 @@ describe('HeartbeatLoop', () => {
     expect(clock.timerCount).toBe(0);
   });
 });
+
+describe('the record of outages', () => {
+  it('names only the broker that was away, and ends a long outage with the first answer', async () => {
+    const { clock, failing, loop } = create();
+    const firstMs = clock.monotonic();
+    failing.add('master:1');
+    loop.lost('master:1', 'closed');
+    await clock.advance(65_000);
+    failing.clear();
+    await clock.advance(10_000);
+    expect([loop.outages.of('b'), loop.outages.of('other')]).toEqual([[{ firstMs, lastMs: firstMs + 70_000 }], []]);
+    await loop.stop();
+  });
+});

@@ -2,6 +2,7 @@ import { messageOf } from '../../base/index.js';
 import { MASTER_ID } from '../../protocol/index.js';
 import { Loop, SerialQueue, type Clock, type Logger, type Timer } from '../../runtime/index.js';
 import { type CallRefused, isCallRefused, isNoPermission } from '../errors.js';
+import { OutageTable } from './outage-table.js';
 import type { ReachabilityTable } from './reachability-table.js';
 import type { BrokerAddress } from './route-table.js';
 
@@ -22,10 +23,10 @@ export interface HeartbeatOptions {
 }
 
 /** Time between heartbeats to a broker that does not know the client, until it answers, ms: it sends no messages to the client before. */
-const RETRY_MS = 1000;
+export const RETRY_MS = 1000;
 /** The same after this many failures, so that many clients do not burden a broker that refuses them. */
-const QUICK_RETRIES = 60;
-const SLOW_RETRY_MS = 10_000;
+export const QUICK_RETRIES = 60;
+export const SLOW_RETRY_MS = 10_000;
 
 /**
  * Tells every broker which groups this client has. As Java: MQClientInstance.sendHeartbeatToAllBroker.
@@ -33,8 +34,7 @@ const SLOW_RETRY_MS = 10_000;
  * Once a broker is silent, only its retry timer sends heartbeats to it, and no caller waits for them. Otherwise the timeouts of all groups would add up.
  */
 export class HeartbeatLoop {
-  /** When a master was last found to be away, on the monotonic clock. The retries keep this time close to that of its return. */
-  lastOutageMs = -Infinity;
+  readonly outages: OutageTable;
   private readonly loop: Loop;
   /** The calls to each address run one after the other, so that a broker that does not answer delays only its own. */
   private readonly queues = new Map<string, SerialQueue>();
@@ -54,6 +54,7 @@ export class HeartbeatLoop {
 
   constructor(private readonly options: HeartbeatOptions) {
     const { clock, logger, periodMs } = options;
+    this.outages = new OutageTable(clock);
     this.loop = new Loop({ name: 'heartbeat', clock, logger, periodMs, run: () => this.beat() });
   }
 
@@ -190,8 +191,8 @@ export class HeartbeatLoop {
   }
 
   private noteOutage(address: string): void {
-    const { brokers, clock } = this.options;
-    if (brokers().some((broker) => broker.address === address && broker.brokerId === MASTER_ID)) this.lastOutageMs = clock.monotonic();
+    const master = this.options.brokers().find((broker) => broker.address === address && broker.brokerId === MASTER_ID);
+    if (master !== undefined) this.outages.note(master.brokerName);
   }
 
   private retryLater(address: string): void {
@@ -251,6 +252,8 @@ export class HeartbeatLoop {
     try {
       await this.options.send(address);
       if (!this.registered.has(address)) this.registered.set(address, (this.sessionCount += 1));
+      // After a slow retry, the broker may have returned long after the last failure.
+      if ((this.failures.get(address) ?? 0) >= QUICK_RETRIES) this.noteOutage(address);
       this.failures.delete(address);
       this.silences.delete(address);
       reachability.answered(address);

@@ -31,6 +31,8 @@ export interface WaitingRequester {
   readonly clientId: string;
   /** The timeout of its request, and so the longest time for which it may still wait. */
   readonly timeoutMs: number;
+  /** Whether it registers again as soon as its broker is back, as the clients of this library do. */
+  readonly reconnects: boolean;
 }
 
 /** The longest delay of a timer. */
@@ -41,7 +43,8 @@ export function requesterOf({ replyTo, properties }: OutgoingMessage): WaitingRe
   if (replyTo === undefined || (properties instanceof Map ? properties.has(REPLY_CHECK) : REPLY_CHECK in (properties ?? {})))
     return undefined;
   const timeoutMs = Number(replyTo.ttl);
-  return timeoutMs > 0 ? { clientId: replyTo.clientId, timeoutMs: Math.min(timeoutMs, TIMEOUT_MAX_MS) } : undefined;
+  const { clientId, reconnects = false } = replyTo;
+  return timeoutMs > 0 ? { clientId, reconnects, timeoutMs: Math.min(timeoutMs, TIMEOUT_MAX_MS) } : undefined;
 }
 
 /** Whether the message is a request, so that its sender expects a reply. */
@@ -71,6 +74,7 @@ export function createReply(
     correlationId: known(PropertyName.CORRELATION_ID),
     clientId: known(PropertyName.REPLY_TO_CLIENT),
     ttl: properties.get(PropertyName.TTL),
+    reconnects: properties.get(ACCEPTS_CHECKS) === known(PropertyName.CORRELATION_ID),
   };
   return { ...more, topic, body, replyTo };
 }

@@ -128,11 +128,15 @@ export class SendProgress {
     return nowMs < this.deadlineMs;
   }
 
-  /** Gives the attempt after a wait its own time. That time doubles with each unanswered request, because a slow broker stores every one of them. */
+  /**
+   * Gives the attempt after a wait its own time. That time doubles with each unanswered request, because a slow broker stores every one of them.
+   * A reply is exempt, because its requester may be the silent one.
+   */
   noteWait(nowMs: number, timeoutMs: number): void {
     this.hasWaited = true;
     if (this.waitEndMs === undefined || this.hints.isTimeoutFinal === true) return;
-    const endMs = Math.min(nowMs + timeoutMs * 2 ** this.unanswered, Math.max(this.waitEndMs, nowMs + timeoutMs));
+    const doublings = this.payload.reply === true ? 0 : this.unanswered;
+    const endMs = Math.min(nowMs + timeoutMs * 2 ** doublings, Math.max(this.waitEndMs, nowMs + timeoutMs));
     this.deadlineMs = Math.max(this.deadlineMs, endMs);
   }
 

@@ -1,12 +1,14 @@
 import { getEventListeners } from 'node:events';
-import { answerOf, create, ended, firstQueue, lost, type Step, times, twoBrokers } from '../../../test/client/scripted-sender.js';
-import { deferred } from '../../base/index.js';
-import { ResponseCode } from '../../protocol/index.js';
+import { answerOf, create, ended, firstQueue, lost, queuesOf, type Step, times, twoBrokers } from '../../../test/client/scripted-sender.js';
+import { deferred, OperationFailed } from '../../base/index.js';
+import { ACCEPTS_CHECKS, ResponseCode } from '../../protocol/index.js';
 import { sleep } from '../../runtime/index.js';
 import type { ProducerOptions } from '../config/producer-options.js';
 import type { Refusal } from '../errors.js';
 import type { SendHeader } from '../instance/calls.js';
 import type { KeyQueues } from '../instance/key-queues.js';
+import { OutageTable } from '../instance/outage-table.js';
+import { createReply, requesterOf } from './reply-properties.js';
 import type { SenderParts, Target } from './sender.js';
 
 describe('a throttled send', () => {
@@ -195,17 +197,21 @@ describe('the sends of a key after an outage', () => {
 describe('a reply whose requester the broker does not know', () => {
   const unknown = { code: ResponseCode.SYSTEM_ERROR, remark: 'push reply message fail, channel of <asker> not found.' };
 
-  function replier(steps: Step[]) {
-    const heartbeats = { lastOutageMs: -Infinity };
-    const { sender, payload, limits, clock } = create(steps, {}, twoBrokers, { heartbeats });
-    const reply = async (timeoutMs: number) => {
+  function replier(steps: Step[], queues = twoBrokers) {
+    const outages = new OutageTable({ monotonic: (): number => clock.monotonic() });
+    const { sender, payload, limits, clock, sent } = create(steps, {}, queues, { heartbeats: { outages } });
+    const reply = async (timeoutMs: number, isForeign = false) => {
+      const request = { CLUSTER: 'C', CORRELATION_ID: 'one', REPLY_TO_CLIENT: 'asker', TTL: String(timeoutMs) };
+      const properties = new Map(Object.entries({ ...request, ...(!isForeign && { [ACCEPTS_CHECKS]: 'one' }) }));
+      const requester = requesterOf(createReply({ properties }, 'x'));
       const startedMs = clock.monotonic();
-      const [result] = await ended(clock, [
-        sender.send({ ...payload, reply: true }, 'any', { ...limits, requester: { clientId: 'asker', timeoutMs } }),
-      ]);
-      return [result?.status, Math.round((clock.monotonic() - startedMs) / 1000)];
+      const [result] = await ended(clock, [sender.send({ ...payload, reply: true }, 'any', { ...limits, requester })]);
+      return [result?.status, Math.floor((clock.monotonic() - startedMs) / 1000)];
     };
-    return { heartbeats, clock, reply };
+    const outage = async (brokerName: string, seconds: number) => {
+      for (let second = 0; second < seconds; second += 1) await clock.advance(1000).then(() => outages.note(brokerName));
+    };
+    return { outage, clock, reply, sent };
   }
 
   it('waits two seconds for a requester that has left without an outage, and later replies to it do not wait', async () => {
@@ -217,16 +223,44 @@ describe('a reply whose requester the broker does not know', () => {
   });
 
   it.each([
-    ['the timeout of the request', 20_000, 20],
-    ['the time in which every client registers again', 600_000, 35],
-  ])('waits after an outage for %s', async (_, timeoutMs, seconds) => {
-    const { reply, heartbeats, clock } = replier(times(1000, unknown));
-    heartbeats.lastOutageMs = clock.monotonic();
-    expect(await reply(timeoutMs)).toEqual(['rejected', seconds]);
+    ['the next retry of a client of this library', 15, { timeoutMs: 600_000, isForeign: false }, 3],
+    ['its slower retry if the outage was long', 70, { timeoutMs: 600_000, isForeign: false }, 12],
+    ['the next heartbeat of another client', 15, { timeoutMs: 600_000, isForeign: true }, 35],
+    ['at most the timeout of the request', 15, { timeoutMs: 20_000, isForeign: true }, 20],
+  ])('waits after an outage for %s', async (_, outageSeconds, { timeoutMs, isForeign }, seconds) => {
+    const { reply, outage } = replier(times(1000, unknown));
+    await outage('a', outageSeconds);
+    expect(await reply(timeoutMs, isForeign)).toEqual(['rejected', seconds]);
+  });
+
+  it('does not take two short outages for a long one', async () => {
+    const { reply, outage, clock } = replier(times(1000, unknown));
+    await outage('a', 5);
+    await clock.advance(60_000);
+    await outage('a', 5);
+    expect(await reply(600_000)).toEqual(['rejected', 3]);
+  });
+
+  it('does not wait longer because of the outage of another broker', async () => {
+    const { reply, outage } = replier(times(1000, unknown), queuesOf('a', 2));
+    await outage('b', 70);
+    expect(await reply(600_000, true)).toEqual(['rejected', 2]);
+  });
+
+  it('does not wait longer while its attempts at another broker fail', async () => {
+    const { reply } = replier(times(500, unknown).flatMap((step) => [step, lost(false)]));
+    expect(await reply(600_000, true)).toEqual(['rejected', 2]);
   });
 
   it('outlasts a long outage, and then the return of the requester', async () => {
-    const [status] = await replier([...times(300, lost(false)), ...times(60, unknown)]).reply(600_000);
+    const [status] = await replier([...times(300, lost(false)), ...times(40, unknown)]).reply(600_000);
     expect(status).toBe('fulfilled');
+  });
+
+  it('does not prolong its attempts for a silent requester', async () => {
+    const silent = new OperationFailed('timeout', 'no response', { sent: true });
+    const { reply, sent } = replier(times(1000, silent));
+    await reply(30_000);
+    expect(Math.max(...sent.flatMap(({ limits }) => [limits.timeoutMs, limits.aliveTimeoutMs ?? 0]))).toBe(3000);
   });
 });

@@ -4,6 +4,7 @@ import { type Clock, type Random, sleep, within } from '../../runtime/index.js';
 import type { ProducerSettings } from '../config/producer-options.js';
 import type { FailoverLoop } from '../instance/failover-loop.js';
 import type { KeyQueues } from '../instance/key-queues.js';
+import { OutageTable } from '../instance/outage-table.js';
 import type { RouteTable } from '../instance/route-table.js';
 import { AbsentRequesters } from './absent-requesters.js';
 import {
@@ -18,6 +19,7 @@ import {
 } from './attempt.js';
 import type { BrokerSearch } from './broker-search.js';
 import { KeyOrder } from './key-order.js';
+import type { WaitingRequester } from './reply-properties.js';
 import type { SendProgress, Target } from './send-progress.js';
 import type { Room, SendQueue } from './send-queue.js';
 import { SharedSignals } from './shared-signals.js';
@@ -38,7 +40,7 @@ interface WaitParts {
   readonly search?: Pick<BrokerSearch, 'request'>;
   readonly failover: Pick<FailoverLoop, 'suspect' | 'handsOver' | 'awaitsMaster'>;
   readonly keepsOrder?: (address: string) => boolean;
-  readonly heartbeats?: { readonly lastOutageMs: number };
+  readonly heartbeats?: { readonly outages: OutageTable };
   readonly sendQueue?: Pick<SendQueue, 'park' | 'unpark'> | undefined;
   readonly clock: Clock;
   readonly random: Random;
@@ -54,6 +56,7 @@ interface WaitParts {
 export class SendWaits {
   private readonly keyOrder = new KeyOrder();
   private readonly signals = new SharedSignals();
+  private readonly outages: OutageTable;
   private readonly requesters: AbsentRequesters;
   /** What each waiting send has parked in the send queue. */
   private readonly parked = new Map<SendProgress, Room>();
@@ -65,7 +68,8 @@ export class SendWaits {
   private endsAtMs = Infinity;
 
   constructor(private readonly parts: WaitParts) {
-    this.requesters = new AbsentRequesters(parts.clock, parts.heartbeats);
+    this.outages = parts.heartbeats?.outages ?? new OutageTable(parts.clock);
+    this.requesters = new AbsentRequesters(parts.clock, this.outages);
   }
 
   /** Gives a send its place among those of its key. `end` must follow. @returns whether it has to await its turn */
@@ -101,7 +105,7 @@ export class SendWaits {
   async triesAgain(send: SendProgress, attempt: Attempt, attemptsMax: number): Promise<boolean> {
     const othersLeft = send.countedAttempts < attemptsMax;
     const { requester } = send.hints;
-    if (requester !== undefined && missesRequester(attempt)) return this.waitsForRequester(send, requester.clientId, othersLeft);
+    if (requester !== undefined && missesRequester(attempt)) return this.waitsForRequester(send, requester, othersLeft);
     if (!othersLeft && this.mayWait(send, attempt)) return this.waitsForBroker(send, attempt);
     if (this.needsPause(attempt, send.target, othersLeft)) return this.backsOff(send, attempt);
     return (await this.continues(send, attempt, attemptsMax)) || (this.awaitsBroker(send, attempt) && this.backsOff(send, attempt));
@@ -173,16 +177,17 @@ export class SendWaits {
   private waitsForBroker(send: SendProgress, attempt: Attempt): Promise<boolean> {
     const { payload, target, brokerName } = send;
     if (brokerName !== undefined) this.suspect(brokerName, attempt);
-    if (send.hints.requester !== undefined) this.requesters.noteOutage();
+    if (send.hints.requester !== undefined) this.outages.note(brokerName);
     this.parts.search?.request(payload.topic);
     return this.backsOff(send, attempt, target === 'any' ? payload.topic : `${payload.topic} ${brokerName}`);
   }
 
   /** Another broker may know the requester, so the ordinary attempts come first. */
-  private async waitsForRequester(send: SendProgress, clientId: string, othersLeft: boolean): Promise<boolean> {
+  private async waitsForRequester(send: SendProgress, requester: WaitingRequester, othersLeft: boolean): Promise<boolean> {
     const { clock, random } = this.parts;
+    this.requesters.noteMissed(requester, send.brokerName, send.startedMs);
     if (othersLeft && clock.monotonic() < send.deadlineMs) return true;
-    if (!this.hasWaitLeft(send) || !this.requesters.mayReturn(clientId, send.startedMs) || !this.parks(send)) return false;
+    if (!this.hasWaitLeft(send) || !this.requesters.mayReturn(requester.clientId) || !this.parks(send)) return false;
     // The replies that follow this one as their probe may be for other requesters, and its broker has responded.
     this.endProbe(send, true);
     await this.pause(send, Math.min(throttlePauseMs(send.pauses, random), PROBE_MS));
