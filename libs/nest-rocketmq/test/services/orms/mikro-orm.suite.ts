@@ -73,7 +73,7 @@ export function mikroOrmDetails(world: World, tools: OrmFolder, url: () => strin
     ends.push(() => rm(path, { recursive: true }));
     await world.execute('DROP TABLE writes');
     const { orm } = await start({
-      schemaGenerator: { skipTables: [/^rocketmq_/, 'effects'] },
+      schemaGenerator: { skipTables: [/^rocketmq_/, 'effects', 'locks'] },
       extensions: [((await requireIn(tools))('@mikro-orm/migrations') as { Migrator: unknown }).Migrator],
       // MikroORM 6 ignores skipTables when it writes the snapshot after a migration, so the next migration would drop the tables.
       migrations: { path, pathTs: path, emit: 'cjs', snapshot: tools !== 'orms' },
