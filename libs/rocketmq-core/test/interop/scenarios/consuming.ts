@@ -286,8 +286,12 @@ async function goOnFromTheFirst(world: ScenarioWorld): Promise<void> {
   await from.send({ topic, prefix: 'left', count: 2 });
   await untilStored(world, topic, 5);
   // The broker deletes a log file only after it has flushed the queues of its messages.
-  await admin.cluster.updateBrokerConfig(brokerAddress, { fileReservedTime: '0', flushConsumeQueueThoroughInterval: '1000' });
-  onEnd(() => admin.cluster.updateBrokerConfig(brokerAddress, { fileReservedTime: '72', flushConsumeQueueThoroughInterval: '60000' }));
+  const expiring = { fileReservedTime: '0', flushConsumeQueueThoroughInterval: '1000' };
+  const usual = { fileReservedTime: '72', flushConsumeQueueThoroughInterval: '60000' };
+  // Our broker would keep the backlog, and Apache's does not have this setting.
+  const keeping = (await admin.cluster.settings(brokerAddress)).has('keepUnconsumedMessages');
+  await admin.cluster.updateBrokerConfig(brokerAddress, { ...expiring, ...(keeping && { keepUnconsumedMessages: 'false' }) });
+  onEnd(() => admin.cluster.updateBrokerConfig(brokerAddress, { ...usual, ...(keeping && { keepUnconsumedMessages: 'true' }) }));
   const caller = rawCaller(world);
   // Apache's broker checks for expired files every ten seconds, beginning a minute after its start.
   await eventually(
