@@ -34,7 +34,7 @@ function startMessage(settings: DemoSettings, url: string, embedded: EmbeddedRoc
 }
 
 async function main(): Promise<void> {
-  // The guard of the page and the console admits nobody outside of development.
+  // The guard of the page and the console rejects all requests outside of development.
   process.env.NODE_ENV ??= 'development';
   const app = await startService(await ShopModule.register(), { logger: new ServiceLogger({ logLevels: ['log', 'warn', 'error'] }) });
   const settings = readDemoSettings(process.env);

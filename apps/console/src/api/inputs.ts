@@ -45,7 +45,7 @@ const letterSelection = letterFilter.extend({
 });
 const paging = { limit: integer(1, 500).default(50), cursor: z.string().max(12_000).optional() };
 /** Marks as text the numbers that a spreadsheet would round or shorten. */
-/** Also deletes messages that somebody still waits for. */
+/** Also deletes pending messages. */
 const forced = { force: filter.shape.ignoreCase };
 const csvFormat = { spreadsheet: filter.shape.ignoreCase };
 const outboxSelection = topic.extend({ ids: z.array(z.guid()).min(1).max(100) });

@@ -5,7 +5,7 @@ import { isLoopback } from 'rocketmq-core/internal/remoting';
 const proxyHeaders = ['forwarded', 'x-forwarded-for', 'x-real-ip', 'via'];
 
 /**
- * Admits browsers on this machine while `NODE_ENV` is `development` or `test`, and nobody otherwise. A proxy on the same machine can make every
+ * Admits browsers on this machine while `NODE_ENV` is `development` or `test`, and rejects all requests otherwise. A proxy on the same machine can make every
  * visitor look local, and many servers do not set `NODE_ENV` at all.
  */
 @Injectable()

@@ -34,7 +34,7 @@ import { withStatedCopies } from './config/stated-copies.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
 import { type GatewayHost, gatewayHostOf } from './gateway-host.js';
 import { Parts, type Runtime } from './parts.js';
-import { type Metric, metricsOf } from './figures.js';
+import { type Metric, metricsOf } from './statistics.js';
 import { closeStoreToOthers } from './private-store.js';
 import { holdLoop } from './pulling/hold-loop.js';
 import { expectedRefusal, type Refusal, Succession, waitingSettings } from './registration/succession.js';

@@ -1,5 +1,5 @@
 import { PropertyName, UniqueIdGenerator } from '../protocol/index.js';
-import { runtimeInfoOf } from './figures.js';
+import { runtimeInfoOf } from './statistics.js';
 import type { BrokerConfig } from './config/broker-config.js';
 import type { Parts, Runtime } from './parts.js';
 import { ResetFences } from './pulling/reset-fences.js';

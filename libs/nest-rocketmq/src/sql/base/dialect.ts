@@ -67,7 +67,7 @@ export interface ReplySql {
   replyTable(query: Query): Promise<string | undefined>;
   /** Adds the reply to a key that this transaction has claimed. @param table the result of `replyTable` */
   saveReply(query: Query, table: string, entry: KeyEntry, reply: string): Promise<void>;
-  /** Returns the reply of a key that is done. A claim does not clear the column, so the reply of an expired claim must be told apart. */
+  /** Returns the reply of a key that is done. A claim does not clear the column, so the reply of an expired claim must be distinguished from it. */
   readReply(query: Query, table: string, entry: KeyEntry): Promise<string | undefined>;
 }
 

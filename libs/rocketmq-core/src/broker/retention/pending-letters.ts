@@ -1,7 +1,7 @@
 // The format and its reasons: docs/formats/dead-letter-states.md.
 import {
   DLQ_PREFIX,
-  type LetterStates,
+  LetterStates,
   type Mark,
   MARKS_MAX,
   type MessageExt,
@@ -44,7 +44,7 @@ export class PendingLetters implements PendingQueue, CopyLedger {
   readonly ledger = this;
   private readonly group: string;
   /** The marks that the staged copies get when they are committed. */
-  private readonly revealed: Mark[] = [];
+  private readonly revealed = new LetterStates(0);
 
   private constructor(
     readonly stored: StoredQueue,
@@ -99,18 +99,18 @@ export class PendingLetters implements PendingQueue, CopyLedger {
     const [first, last] = [copies[0], copies.at(-1)];
     if (first === undefined || last === undefined) return [];
     this.lock();
-    for (const { originalOffset, copyOffset } of copies) this.reveal(states.markOfCopy(originalOffset, copyOffset));
+    for (const { originalOffset, copyOffset } of copies) this.revealed.add(states.markOfCopy(originalOffset, copyOffset));
     return [this.recordOf([{ from: first.copyOffset, to: last.copyOffset + 1, state: 'superseded' }], false)];
   }
 
   commit(replaced: readonly Span[]): MessageDraft[] {
     const { states } = this.read;
     const hidden = replaced.map((span): Mark => ({ ...span, state: 'superseded' }));
-    for (const mark of [...this.revealed, ...hidden]) states.add(mark);
+    for (const mark of [...this.revealed.marks, ...hidden]) states.add(mark);
     const marksMax = Math.min(MARKS_MAX, Math.floor(this.parts.store.segmentSize / MARK_SIZE));
     if (states.marks.length <= marksMax) return [this.recordOf(states.marks, true)];
     // In this order, a crash between the records can only repeat letters. The first record of each letter then still has its place.
-    const changes = [...this.revealed, ...hidden.toReversed()];
+    const changes = [...this.revealed.marks, ...hidden.toReversed()];
     const records: MessageDraft[] = [];
     for (let at = 0; at < changes.length; at += marksMax) records.push(this.recordOf(changes.slice(at, at + marksMax), false));
     return records;
@@ -118,13 +118,6 @@ export class PendingLetters implements PendingQueue, CopyLedger {
 
   end(): void {
     this.parts.locks.unlock(OWNER, [this.queue]);
-  }
-
-  private reveal(mark: Mark): void {
-    const last = this.revealed.at(-1);
-    const continues = last?.to === mark.from && last.stateAt === mark.stateAt && last.isPassed === mark.isPassed;
-    if (continues) this.revealed[this.revealed.length - 1] = { ...last, to: mark.to };
-    else this.revealed.push(mark);
   }
 
   private get queue() {

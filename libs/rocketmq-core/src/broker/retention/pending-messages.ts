@@ -127,7 +127,7 @@ export class PendingMessages implements MessageHolder {
     return true;
   }
 
-  /** @returns false while somebody else changes the states */
+  /** @returns false while another writer holds the lock on the states */
   private async copy(
     queue: PendingQueue,
     { spans, isWhole, scan }: Pick<QueueCopyOptions, 'spans' | 'isWhole' | 'scan'>,

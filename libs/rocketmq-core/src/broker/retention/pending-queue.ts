@@ -20,7 +20,7 @@ export interface PendingQueue {
 
 /** Makes all copies replace their originals at once, so that no reader sees a message twice or out of order. */
 export interface CopyLedger {
-  /** Takes the right to change the states. @returns false if somebody else has it, or has changed them since they were read */
+  /** Acquires the lock on the states. @returns false if another writer holds it, or has changed them since they were read */
   begin(): Promise<boolean>;
   /** @returns the record that hides these copies for now. It must directly follow them in the log */
   stage(copies: readonly { readonly originalOffset: number; readonly copyOffset: number }[]): MessageDraft[];

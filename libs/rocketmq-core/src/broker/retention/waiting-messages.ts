@@ -1,4 +1,4 @@
-import { forEachInSlices, mapInSlices } from '../../runtime/index.js';
+import { forEachInSlices } from '../../runtime/index.js';
 import type { ExpiringLog, ExpiryPolicy } from '../../store/index.js';
 import type { OffsetTable } from '../offsets/offset-table.js';
 import { keyOf } from '../offsets/queue-position.js';
@@ -32,13 +32,13 @@ export class WaitingMessages implements ExpiryPolicy {
   async keeps({ physicalEnd }: ExpiringLog): Promise<boolean> {
     const { clock, logger, isMaster } = this.options;
     const backlogs = await backlogsBefore(physicalEnd, this.options);
-    // Nothing is to be done about a group that is running: its reader of the topic starts soon, or it has dropped the topic.
-    const reported = await mapInSlices(clock, backlogs, (one) => (isUnread(one.group, one.topic, this.options) ? [] : [one])).then((all) =>
-      all.flat(),
-    );
+    const reported: Backlog[] = [];
     const logged = this.loggedKeys;
     this.loggedKeys = new Set();
-    await forEachInSlices(clock, reported, (backlog) => {
+    await forEachInSlices(clock, backlogs, (backlog) => {
+      // A running group needs no remedy: its reader of the topic starts soon, or it has dropped the topic.
+      if (isUnread(backlog.group, backlog.topic, this.options)) return;
+      reported.push(backlog);
       const key = keyOf(backlog.topic, backlog.group);
       this.loggedKeys.add(key);
       if (logged.has(key)) return;

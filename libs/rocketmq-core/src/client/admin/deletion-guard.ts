@@ -10,6 +10,6 @@ export interface DoomedTopic {
 
 /** Implemented by `PendingMessages`, which is built on the classes that delete. */
 export interface DeletionGuard {
-  /** @throws InvalidInput if the topics contain a message that somebody still waits for, or if a broker refuses to tell; OperationFailed */
+  /** @throws InvalidInput if the topics contain a pending message, or if a broker refuses to tell; OperationFailed */
   assertNothingPending(subject: string, find: () => Promise<readonly DoomedTopic[]>, limits: AdminCallLimits): Promise<void>;
 }

@@ -14,7 +14,7 @@ type Pending = readonly [count: number, one: string, many: string];
 
 const FORCE = 'force the deletion (--force, or the option force)';
 
-/** Finds the messages that somebody still waits for, in the topics that a deletion would destroy. */
+/** Finds the pending messages in the topics that a deletion would destroy. */
 export class PendingMessages implements DeletionGuard {
   constructor(private readonly tools: () => BrokerTools) {}
 

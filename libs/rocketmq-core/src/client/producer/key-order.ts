@@ -104,7 +104,7 @@ export class KeyedSend {
     return this.state.lastStored > this.number || this.isContested;
   }
 
-  /** Whether only the running attempts of later sends stand in its way. They may still fail, and then wait behind this send. */
+  /** Whether it is blocked only by the in-flight attempts of later sends. They may still fail, and then wait behind this send. */
   get isContested(): boolean {
     const { counts, lastStored } = this.state;
     return lastStored <= this.number && this.isOldest && counts.direct + counts.due + counts.written > 1;
