@@ -1,4 +1,6 @@
+import { MongoClient } from 'mongodb';
 import mongoose from 'mongoose';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { mongodbAdapter, RocketMQDatabaseModule } from '../../../src/index.js';
 import { backendContract } from '../../backend/backend.suite.js';
 import { orderedSends } from '../../backend/ordered-sends.suite.js';
@@ -21,9 +23,18 @@ describe('the MongoDB backend', () => {
   describe('with messages in its outbox', () => mongoOutbox(world));
   describe('with sessions of the application', () => ownSessions(world));
   describe('with options on its client', () => clientOptions(world));
-  orderedSends(world, {
-    module: (relay) => RocketMQDatabaseModule.forRoot({ adapter: mongodbAdapter(world.client), createTables: true, relay }),
-    deleteMarks: () => world.db.collection('rocketmq_transactions').deleteMany({}),
-    whileDown: (work) => world.server.restart(work),
+  describe('with a client that gives up on a server after five seconds', () => {
+    // With the driver's 30 seconds, the first failure would come so late that a slow restart outlasts the minute for which an event waits.
+    let client: MongoClient;
+    beforeAll(async () => (client = await MongoClient.connect(world.server.url, { serverSelectionTimeoutMS: 5000 })));
+    afterAll(() => client.close());
+    orderedSends(world, {
+      module: (relay) => RocketMQDatabaseModule.forRoot({ adapter: mongodbAdapter(client), createTables: true, relay }),
+      deleteMarks: () => world.db.collection('rocketmq_transactions').deleteMany({}),
+      whileDown: async (work) => {
+        await world.server.restart(work);
+        await eventually('the client finds the server', () => client.db().command({ ping: 1 }), Boolean);
+      },
+    });
   });
 });
