@@ -64,7 +64,7 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
   ) {
     super(parts.scope);
     this.waits = new ConnectionWaits(server.clock, parts.connectionTimeoutMs);
-    this.slots = slotsOf(server.client as object, server.poolSize, parts.transactionsMax, 1);
+    this.slots = slotsOf(server.client as object, server.poolSize, parts.transactionsMax, true);
   }
 
   /** All modules on one client share the scope. */

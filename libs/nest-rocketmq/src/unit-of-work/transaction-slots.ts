@@ -14,6 +14,8 @@ export class TransactionSlots {
   givenLimit: number | undefined;
   /** As the first user of the pool has reported it. */
   poolSize: number | undefined;
+  /** Whether statements join the transactions of every user of the pool. */
+  allJoin = true;
   private readonly requests = new HighChurnSet<Admit>();
   private readonly listeners = new HighChurnMap<Admit, ListenerShare | undefined>();
   private isListenersTurn = false;
@@ -104,11 +106,13 @@ export class TransactionSlots {
 
 /**
  * Code in a transaction may need a second connection for an ordinary query. If transactions held the whole pool, all of them would wait forever. They
- * therefore leave a quarter of it, and at least `spare` connections for the relay and for such queries. A pool of five leaves only the spare
- * connections, because a listener can run two calls at once only if there are four slots.
+ * therefore leave a part of it for the relay and for such queries: a tenth if statements join, which makes these queries rare, and otherwise a quarter.
+ * A pool of five leaves only the minimum, because a listener can run two calls at once only if there are four slots.
  */
-const defaultLimit = (poolSize: number, spare: number): number =>
-  Math.max(1, Math.min(poolSize - spare, Math.max(4, Math.floor(poolSize * 0.75))));
+function defaultLimit(poolSize: number, joins: boolean): number {
+  const [spare, share] = joins ? [1, 0.9] : [2, 0.75];
+  return Math.max(1, Math.min(poolSize - spare, Math.max(4, Math.floor(poolSize * share))));
+}
 
 /** The default of `pg`, `mysql2` and TypeORM. */
 const POOL_SIZE = 10;
@@ -119,13 +123,14 @@ export function slotsOf(
   pool: { readonly [key]?: TransactionSlots },
   poolSize: number | undefined,
   limit: number | undefined,
-  spare: number,
+  joins: boolean,
 ): TransactionSlots {
   const slots = pool[key] ?? new TransactionSlots(1);
   Reflect.defineProperty(pool, key, { value: slots, configurable: true });
   slots.givenLimit = limit ?? slots.givenLimit;
   slots.poolSize ??= Number(poolSize) || POOL_SIZE;
-  slots.limit = slots.givenLimit ?? defaultLimit(slots.poolSize, spare);
+  slots.allJoin &&= joins;
+  slots.limit = slots.givenLimit ?? defaultLimit(slots.poolSize, slots.allJoin);
   return slots;
 }
 
