@@ -6,7 +6,7 @@ import type { MessageStore } from '../message-store.js';
 const SEGMENT_SIZE = 64 * 1024;
 const LOG = '/store/commitlog/00000000000000000000';
 
-describe('where recovery starts to read after a kill', () => {
+describe('where recovery starts to read', () => {
   const append = async (store: MessageStore, from: number, to: number) => {
     let last = 0;
     for (let i = from; i < to; i += 1) {
@@ -29,8 +29,8 @@ describe('where recovery starts to read after a kill', () => {
     }
     return read;
   };
-  /** Kills a store with `checkpointed` messages in its checkpoint and opens it again. Also returns where recovery began to read the log. */
-  const reopened = async (checkpointed: number, count: number) => {
+  /** Ends a store with `checkpointed` messages in its checkpoint and opens it again. Also returns where recovery began to read the log. */
+  const reopened = async (checkpointed: number, count: number, isKilled: boolean) => {
     const files = new SlowReadFileSystem();
     const first = await open(files);
     const checkpoint = await append(first, 0, checkpointed);
@@ -40,7 +40,7 @@ describe('where recovery starts to read after a kill', () => {
     await append(second, checkpointed, count);
     await second.close();
     files.openSync('/store/checkpoint', 'write').writeSync(checkpointBytes, 0);
-    files.openSync('/store/abort', 'create').closeSync();
+    if (isKilled) files.openSync('/store/abort', 'create').closeSync();
     files.begun.length = 0;
     const store = await open(files);
     const [firstRead] = files.begun.filter(({ path }) => path === LOG);
@@ -48,11 +48,12 @@ describe('where recovery starts to read after a kill', () => {
   };
 
   it.each([
-    ['at the start of the segment when the checkpoint is near it', 10, 40, false],
-    ['at the checkpoint when that is far', 60, 80, true],
-    ['at the checkpoint when nothing was stored since', 60, 60, true],
-  ])('%s', async (_, checkpointed, count, isSkipped) => {
-    const { store, checkpoint, firstRead } = await reopened(checkpointed, count);
+    ['at the start of the segment when the checkpoint is near it', 10, 40, false, true],
+    ['at the checkpoint when that is far', 60, 80, true, true],
+    ['at the checkpoint when nothing was stored since', 60, 60, true, true],
+    ['at the checkpoint after a clean shutdown too', 60, 60, true, false],
+  ])('%s', async (_, checkpointed, count, isSkipped, isKilled) => {
+    const { store, checkpoint, firstRead } = await reopened(checkpointed, count, isKilled);
     expect(firstRead?.position).toBe(isSkipped ? checkpoint : 0);
     expect(await numbersIn(store, count)).toEqual([...Array(count).keys()]);
     const key = { topic: 'TopicTest', key: 'k', type: 'key', maxNum: 200, beginMs: 0, endMs: Number.MAX_SAFE_INTEGER } as const;

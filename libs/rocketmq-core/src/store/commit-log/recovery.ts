@@ -32,7 +32,7 @@ export interface RecoveryOptions {
   readonly cleanStop: boolean;
   /** Whether records stay out of the queues unless the files prove that they were confirmed. A later master may withdraw the others. */
   readonly holdsUnconfirmed: boolean;
-  /** Whether a fail-over waits for this start. It then skips a long checkpointed part of the log after a clean shutdown too. */
+  /** Whether a fail-over waits for this start. After a clean shutdown, it then skips even a short checkpointed part of the log. */
   readonly isUrgent: boolean;
   /** Whether to fail instead of leaving a damaged record out of its queue, because other replicas have it intact. */
   readonly refusesGaps: boolean;
@@ -277,9 +277,9 @@ export class Recovery {
     const { segments } = log;
     const checkpointed = this.checkpoint.logicsPhysicalOffset;
     const position = checkpointed - start.baseOffset;
-    if ((cleanStop && !isUrgent) || this.rebuilding || Math.min(this.indexFrom, this.damagedFrom) < checkpointed) return 0;
-    const isLong =
-      position > Math.min(cleanStop ? URGENT_REREAD_MAX : REREAD_MAX, segments.segmentSize / 4) && segments.find(checkpointed) === start;
+    if (this.rebuilding || Math.min(this.indexFrom, this.damagedFrom) < checkpointed) return 0;
+    const rereadMax = cleanStop && isUrgent ? URGENT_REREAD_MAX : REREAD_MAX;
+    const isLong = position > Math.min(rereadMax, segments.segmentSize / 4) && segments.find(checkpointed) === start;
     return isLong && log.recordAt(checkpointed, segments.capacityEnd) !== undefined ? position : 0;
   }
 
