@@ -26,6 +26,7 @@ export async function* scanQueues(session: Session, scan: Scan): AsyncGenerator<
     for (let offset = from; offset < to;) {
       const { messages, nextOffset } = await session.admin.messages.read(queue, offset, {
         group: scan.consumerGroup,
+        tags: scan.subExpression?.includes('*') === true ? undefined : scan.subExpression?.join('||'),
         lazyBodies: true,
         signal: session.signal,
       });
@@ -37,10 +38,9 @@ export async function* scanQueues(session: Session, scan: Scan): AsyncGenerator<
   }
 }
 
-function filterOf({ beginTimestamp = 0, endTimestamp = Infinity, subExpression = ['*'] }: Scan): (message: ReceivedMessage) => boolean {
+function filterOf({ beginTimestamp = 0, endTimestamp = Infinity }: Scan): (message: ReceivedMessage) => boolean {
   if (beginTimestamp > endTimestamp) throw new UsageError('--beginTimestamp must not be later than --endTimestamp');
-  return ({ storeTimestamp, tags }) =>
-    storeTimestamp >= beginTimestamp && storeTimestamp <= endTimestamp && subExpression.some((tag) => tag === '*' || tag === tags);
+  return ({ storeTimestamp }) => storeTimestamp >= beginTimestamp && storeTimestamp <= endTimestamp;
 }
 
 /** The range may be one message too wide, because a 4.x broker finds the offset that is nearest to a time. */

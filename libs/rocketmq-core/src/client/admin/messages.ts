@@ -53,6 +53,15 @@ const INDEX_PRECISION_MS = 1000;
  * Finds stored messages. Pulls as the group TOOLS_CONSUMER, creates no group and moves no offset. A body that cannot be decompressed is returned as it
  * is stored. Every method throws InvalidInput and OperationFailed.
  */
+interface ReadOptions extends LookupOptions {
+  /** 1 to 1024, and 32 by default. The broker may return fewer messages. */
+  readonly limit?: number | undefined;
+  /** Pulls as this group, which the broker may create. */
+  readonly group?: string | undefined;
+  /** An expression such as `paid || shipped`. The broker passes over other messages, so a page may be empty although `nextOffset` advances. */
+  readonly tags?: string | undefined;
+}
+
 export class MessageAdmin {
   constructor(
     private readonly call: AdminCall,
@@ -174,16 +183,16 @@ export class MessageAdmin {
 
   /**
    * Reads a queue forwards with one request. For an offset outside the queue there are no messages, and `nextOffset` is a valid one.
-   * @param options `limit`: 1 to 1024, default 32; the broker may return fewer. `group`: pulls as this group, which the broker may create
    * @throws CallRefused
    */
   async read(
     queue: MessageQueue,
     queueOffset: number,
-    { limit, group, ...limits }: LookupOptions & { readonly limit?: number | undefined; readonly group?: string | undefined } = {},
+    { limit, group, tags, ...limits }: ReadOptions = {},
   ): Promise<{ readonly messages: readonly ReceivedMessage[]; readonly nextOffset: number }> {
     const place = {
       group,
+      tags,
       queue,
       queueOffset: ranged('queueOffset', queueOffset, 0, [0, Number.MAX_SAFE_INTEGER]),
       countMax: pageLimit(limit),

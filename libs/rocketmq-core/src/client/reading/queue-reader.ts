@@ -1,5 +1,5 @@
 import { OperationFailed } from '../../base/index.js';
-import { FROM_ADMIN, RETRY_PREFIX, type MessageExt, type MessageQueue } from '../../protocol/index.js';
+import { FROM_ADMIN, RETRY_PREFIX, SCHEDULE_TOPIC, type MessageExt, type MessageQueue } from '../../protocol/index.js';
 import { CallRefused } from '../errors.js';
 import { subscribe } from '../consumer/subscription-table.js';
 import { pullOutcome } from '../consumer/pull.js';
@@ -24,6 +24,8 @@ export interface QueuePlace {
   readonly queueOffset: number;
   /** At most so many messages, 1 to 1024. The broker may return fewer. */
   readonly countMax: number;
+  /** A tag expression, which lets the broker pass over other messages. Default: sent. */
+  readonly tags?: string | undefined;
 }
 
 export interface QueuePage {
@@ -59,10 +61,12 @@ export class QueueReader {
 export async function readQueue(
   calls: Pick<BrokerCalls, 'pull'>,
   address: string,
-  { group, queue, queueOffset, countMax }: QueuePlace,
+  { group, queue, queueOffset, countMax, tags = '*' }: QueuePlace,
   limits: CallLimits,
 ): Promise<QueuePage> {
-  const all = subscribe(queue.topic, '*', 0);
+  // The queues of the delay levels hold a due time where others hold the hash of the tag, so the broker cannot filter them.
+  const wanted = subscribe(queue.topic, tags, 0);
+  const sent = queue.topic === SCHEDULE_TOPIC ? subscribe(queue.topic, '*', 0) : wanted;
   const header: PullHeader = {
     consumerGroup: group,
     topic: queue.topic,
@@ -72,9 +76,9 @@ export async function readQueue(
     sysFlag: SYS_FLAG,
     commitOffset: 0,
     suspendTimeoutMillis: 0,
-    subscription: all.expression,
-    subVersion: all.version,
-    expressionType: all.type,
+    subscription: sent.expression,
+    subVersion: sent.version,
+    expressionType: sent.type,
     bname: queue.brokerName,
   };
   const ext = new Map([[FROM_ADMIN, 'true']]);
@@ -82,7 +86,7 @@ export async function readQueue(
   // The owner is only the second choice, because a pull creates a missing group, and fails for a disabled one.
   if (answer.remark?.includes(OTHER_GROUPS_RETRIES) === true)
     answer = await calls.pull(address, { ...header, consumerGroup: queue.topic.slice(RETRY_PREFIX.length) }, limits, ext);
-  const outcome = pullOutcome(answer, all, queueOffset);
+  const outcome = pullOutcome(answer, wanted, queueOffset);
   if (outcome.kind === 'refused') throw new CallRefused('PullMessage', address, outcome);
   return { messages: outcome.kind === 'found' ? outcome.messages : [], nextOffset: outcome.nextOffset };
 }
