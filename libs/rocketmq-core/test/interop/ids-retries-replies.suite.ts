@@ -17,11 +17,11 @@ export function idsRetriesAndReplies(server: ApacheKind, started: () => { cluste
       await createTopic(cluster.nameServers, topic, new Map([['+queue.type', type]]));
       const batching = ours.instance.producer({ group: topic, sendMsgTimeoutMs: 20_000, autoBatch: true });
       await batching.start();
-      const messages = numbered(5).map((body) => ({ topic, body }));
+      const messages = numbered(12).map((body) => ({ topic, body }));
       const explicit = async () =>
         (await batching.sendBatch(messages, { shardingKey: 'k' })).flatMap((item) => (item.sent ? item.result : []));
       const results = [...(await explicit()), ...(await explicit()), ...(await Promise.all(messages.map((one) => batching.send(one))))];
-      expect(results).toHaveLength(15);
+      expect(results).toHaveLength(36);
       const { consumer, received } = await ours.consumer({ group: topic, topic });
       await ours.until('all received', () => received.length >= results.length);
       const placeOf = (one: Pick<ReceivedMessage, 'messageId' | 'queueOffset'>) => `${one.messageId} ${one.queueOffset}`;

@@ -6,7 +6,7 @@ import type { Patience, SendOptions } from '../message-types.js';
 import { batchPayload, type CheckedMessage, singlePayload } from './outgoing.js';
 import type { Sender, Stored } from './sender.js';
 
-/** A batch leaves at either limit. It goes to one queue, so small batches keep the queues even. */
+/** A batch is complete at either limit. */
 const COUNT_MAX = 32;
 const SIZE_MAX = 32 * 1024;
 /** Characters. Near the limit for properties, a message would pass in a batch and fail alone, where the broker adds some. */
@@ -27,9 +27,16 @@ interface Batch {
   size: number;
 }
 
+/** Sends are dealt to one batch for each queue of the topic, so that a burst reaches as many consumers as it does without batches. */
+interface Deal {
+  readonly batches: Batch[];
+  readonly queueCount: number;
+  dealt: number;
+}
+
 interface AutoBatchParts {
   readonly settings: ProducerSettings;
-  readonly sender: Pick<Sender, 'send'>;
+  readonly sender: Pick<Sender, 'send' | 'brokersOf'>;
   readonly clock: Clock;
 }
 
@@ -48,7 +55,7 @@ function sharedPatience(sends: readonly JoinedSend[]): Patience | undefined {
 
 /** The option `autoBatch`: joins the sends to a topic that begin in one turn of the event loop. No message waits for a timer. */
 export class AutoBatches {
-  private open = new Map<string, Batch>();
+  private open = new Map<string, Deal>();
 
   constructor(private readonly parts: AutoBatchParts) {}
 
@@ -65,8 +72,7 @@ export class AutoBatches {
     const key = patience === undefined ? message.topic : `${message.topic} ${patience.waitMs}`;
     return new Promise((resolve, reject) => {
       if (this.open.size === 0) this.parts.clock.nextTurn(() => this.endTurn());
-      let batch = this.open.get(key);
-      if (batch === undefined) this.open.set(key, (batch = { sends: [], size: 0 }));
+      const batch = this.nextBatch(key, message.topic);
       batch.size += message.body.length + message.properties.length;
       if (batch.sends.push(new JoinedSend(message, patience, resolve, reject)) < COUNT_MAX && batch.size < SIZE_MAX) return;
       batch.size = 0;
@@ -74,10 +80,18 @@ export class AutoBatches {
     });
   }
 
+  private nextBatch(key: string, topic: string): Batch {
+    let deal = this.open.get(key);
+    // While the route is unknown, each send leaves alone.
+    if (deal === undefined)
+      this.open.set(key, (deal = { batches: [], queueCount: this.parts.sender.brokersOf(topic, undefined).length || Infinity, dealt: 0 }));
+    return (deal.batches[deal.dealt++ % deal.queueCount] ??= { sends: [], size: 0 });
+  }
+
   private endTurn(): void {
     const { open } = this;
     this.open = new Map();
-    for (const { sends } of open.values()) void this.sendTogether(sends);
+    for (const { batches } of open.values()) for (const { sends } of batches) void this.sendTogether(sends);
   }
 
   /** Settles each send, and never rejects. */
