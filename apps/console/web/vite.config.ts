@@ -5,6 +5,9 @@ import { promisify } from 'node:util';
 import { brotliCompress, constants, gzip } from 'node:zlib';
 import { defineConfig, type Plugin } from 'vite';
 
+// Vite takes React's build from NODE_ENV, and `npm start` builds the page with `development`. That build is larger and sends its first requests twice.
+process.env.NODE_ENV = 'production';
+
 const outDir = join(import.meta.dirname, '../dist/web');
 
 async function compress(file: string): Promise<void> {
