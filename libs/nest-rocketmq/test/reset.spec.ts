@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 import { Broker } from 'rocketmq-core/broker';
 import { MemoryFileSystem } from 'rocketmq-core/internal/testing';
-import { rawCodec, RocketMQListener, RocketMQListenerRegistry } from '../src/index.js';
+import { rawCodec, RocketMQConnection, RocketMQListener, RocketMQListenerRegistry } from '../src/index.js';
 import { Arrivals, Cluster } from './listening.js';
 
 describe('the position of a group', () => {
@@ -43,6 +43,34 @@ describe('the position of a group', () => {
     await registry.start('reader');
     await cluster.send('history', ['after']);
     expect((await seen.atLeast(6)).at(-1)).toBe('after');
+    await app.close();
+  });
+
+  it('is not moved back in one topic and forward in another without a direction', async () => {
+    for (const topic of ['charges', 'refunds']) await cluster.createTopic(topic, 1);
+    const seen = new Arrivals<string>();
+    @Injectable()
+    class Billing {
+      @RocketMQListener({ topic: ['charges', 'refunds'], group: 'billing', codec: rawCodec, consumeFrom: 'first' })
+      read(@Payload() body: Buffer) {
+        seen.add(body.toString());
+      }
+    }
+    const app = await cluster.application([Billing]);
+    const registry = app.get(RocketMQListenerRegistry);
+    await registry.stop('billing');
+    await cluster.send('refunds', ['refund']);
+    const since = new Date(Date.now() + 1);
+    while (Date.now() < since.getTime()) await new Promise((resolve) => setImmediate(resolve));
+    await cluster.send('charges', ['charge']);
+    const { offsets } = app.get(RocketMQConnection).unwrap().admin();
+    await offsets.reset('billing', 'charges');
+
+    await expect(registry.reset('billing', since)).rejects.toMatchObject({ name: 'InvalidInput', field: 'direction' });
+    expect(await registry.lag('billing')).toBe(1);
+    await registry.reset('billing', since, { direction: 'backward' });
+    await registry.start('billing');
+    expect((await seen.atLeast(2)).toSorted()).toEqual(['charge', 'refund']);
     await app.close();
   });
 

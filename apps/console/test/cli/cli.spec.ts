@@ -192,6 +192,19 @@ it('resets only the chosen queues, and none in a dry run', async () => {
   expect(await column('consumerProgress -g audit -t orders', 'lag')).toEqual([100]);
 });
 
+it('resets one broker back and another forward only in the chosen direction', async () => {
+  for (const cluster of ['east', 'west']) await rows(`updateSubGroup -g mixed -c ${cluster}`);
+  await rows('skipAccumulatedMessage -g mixed -t orders -c west');
+  const last = (await column('printMsg -t orders', 'storeTime')).at(-1);
+  const line = `resetOffsetByTime -g mixed -t orders -s ${String(last)}`;
+  const remedy = expect.stringContaining('add --direction backward') as unknown;
+  expect(await run(`${line} --dryRun`)).toMatchObject({ code: 0, stderr: remedy });
+  expect(await run(line)).toMatchObject({ code: 1, stderr: remedy });
+  expect(await column('consumerProgress -g mixed -t orders', 'lag')).toEqual([70]);
+  const [east, west] = await column(`${line} --direction backward`, 'offset');
+  expect([east, Number(west) < 30]).toEqual([0, true]);
+});
+
 it('lists dead letters and resends each once, also after a filtered and an interrupted run', async () => {
   const consumer = client.pushConsumer({
     group: 'billing',

@@ -1,4 +1,4 @@
-import { isNoPermission, type RateLimit } from 'rocketmq-core/client';
+import { isNoPermission, type RateLimit, type ResetOptions } from 'rocketmq-core/client';
 import { retryTopic } from 'rocketmq-core/internal/protocol';
 import type { AuditOptions, AuditReport } from './audit/audit-report.js';
 import { auditGroup } from './audit/group-audit.js';
@@ -180,19 +180,17 @@ export class RocketMQListenerRegistry {
   /**
    * Moves the offsets of a group, in the topics of a listener or in all topics of the group. This affects every process of the group, whether it runs
    * or not; of a broadcasting group only those that run.
-   * @param options `brokerNames` limits the reset to some brokers, for example to those that an earlier reset has missed
-   * @throws OperationFailed or CallRefused, after it has reset all the queues that it can
+   * @param options `direction` is required if the reset would both repeat and skip messages. `brokerNames` limits the reset to some brokers,
+   * for example to those that an earlier reset has missed
+   * @throws InvalidInput if `direction` is required; OperationFailed or CallRefused, after it has reset all the queues that it can
    */
-  async reset(name: string, to: ResetPosition, options?: { readonly brokerNames?: readonly string[] }): Promise<void> {
+  async reset(name: string, to: ResetPosition, options?: Pick<ResetOptions, 'direction' | 'brokerNames'>): Promise<void> {
     const { runner, endpoint } = this.find(name);
     const { group } = runner;
     const { offsets } = (await this.connection.start()).admin();
     const position = to === 'last' ? to : to === 'first' ? 0 : to.getTime();
     const topics = name === group ? runner.topics : endpoint.settings.topics;
-    const errors: unknown[] = [];
-    for (const topic of topics)
-      await offsets.reset(group, topic, { ...options, to: position }).catch((error: unknown) => errors.push(error));
-    if (errors.length > 0) throw errors[0];
+    await offsets.resetTopics(group, topics, { ...options, to: position });
   }
 
   /**

@@ -97,7 +97,7 @@ export class Billing {
   /** Resets the group to the first missing message. */
   async repair({ missing: [first] }: AuditReport): Promise<void> {
     await this.registry.stop(this.group);
-    await this.registry.reset(this.group, first!.storedAt);
+    await this.registry.reset(this.group, first!.storedAt, { direction: 'backward' });
     await this.registry.start(this.group);
   }
 }

@@ -1,9 +1,9 @@
-import type { ResetOptions } from 'rocketmq-core/client';
+import type { ResetOptions, ResetPreview } from 'rocketmq-core/client';
 import { acrossBrokers } from 'rocketmq-core/internal/client';
-import { defaulted, defineCommand, flag, optional, required, unsupported, type ValuesOf } from '../definition/command.js';
+import { defineCommand, flag, optional, required, unsupported, type ValuesOf } from '../definition/command.js';
 import { UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
-import { address, boolean, integer, name, time } from '../definition/values.js';
+import { address, boolean, integer, name, oneOf, time } from '../definition/values.js';
 import { zonedTime } from '../output/report.js';
 import { brokerNameOption, namesOf, onlyAbsent, reportAbsent } from './absent-brokers.js';
 import { assertGroup, clusterOption, findBrokers, findQueues, findRoute, findScope, groupOption, topicOption } from './lookups.js';
@@ -13,7 +13,12 @@ import { placeOf, sortedByQueue } from './rows.js';
 const resetOptions = {
   group: groupOption,
   topic: topicOption,
-  force: defaulted('f', boolean, 'allow offsets to move forward; if false, 4.x brokers only move them backward', true),
+  direction: optional(
+    '',
+    oneOf('backward', 'forward', 'both'),
+    'backward only repeats messages, and forward only skips them (required if the reset would do both)',
+  ),
+  force: optional('f', boolean, "mqadmin's form of --direction: false means backward, and true means both"),
   cluster: clusterOption,
   brokerName: brokerNameOption,
   dryRun: flag('', 'show the new offsets without applying them'),
@@ -33,25 +38,49 @@ function noteTime({ output }: Session, { to, offset }: ResetOptions, expiredBefo
   output.note(`that time lies before the oldest message: ${gap}, so the group cannot receive them again`);
 }
 
+function noteRetries({ output }: Session, group: string, { waitingRetries }: ResetPreview): void {
+  if (waitingRetries === 'unknown') output.note(`a reset does not skip waiting retries, and those of ${group} could not be counted`);
+  else if (waitingRetries > 0) output.note(`a reset does not skip waiting retries, so ${group} still receives ${waitingRetries} of them`);
+}
+
+/** Each broker gets its own call, so the direction is checked here for all of them. */
+function checkDirection({ output }: Session, group: string, { needsDirection, repeated, skipped }: ResetPreview, dryRun: boolean): void {
+  if (!needsDirection) return;
+  const effect = `the reset would repeat ${repeated} ${repeated === 1 ? 'message' : 'messages'} and skip ${skipped} that ${group} has not finished`;
+  const remedy = 'add --direction backward to only repeat, --direction forward to only skip, or --direction both';
+  if (!dryRun) throw new Error(`no offsets were reset, because ${effect}: ${remedy}`);
+  output.note(`${effect}: ${remedy}`);
+}
+
+/** The queues of an absent broker may all be lagging, so the command that finishes a replay there must not skip messages. */
+function directionFlag({ direction, force, to }: ResetOptions, { repeated, skipped }: ResetPreview): string {
+  if (direction !== undefined) return ` --direction ${direction}`;
+  if (force !== undefined) return ` -f ${force}`;
+  return repeated > 0 && skipped === 0 && to !== 0 ? ' --direction backward' : '';
+}
+
 /** The rows have the previous offsets, with which a mistaken reset can be undone. */
 async function reset(session: Session, values: ValuesOf<typeof resetOptions>, position: ResetOptions) {
-  const { group, topic, force, cluster, brokerName, dryRun } = values;
+  const { group, topic, direction, force, cluster, brokerName, dryRun } = values;
   const { offsets } = session.admin;
   await findRoute(session, topic);
   if (position.queue === undefined) await assertGroup(session, group, brokerName);
   const scope = await findScope(session, { clusterName: cluster, brokerName: position.queue?.brokerName ?? brokerName }, topic);
-  const options = { ...position, force, brokerNames: namesOf(dryRun ? scope.readers : scope.masters) };
+  const options = { ...position, direction, force, brokerNames: namesOf(dryRun ? scope.readers : scope.masters) };
   const preview = await offsets.previewReset(group, topic, options);
   const planned = sortedByQueue(session.itemsOf(preview));
   noteTime(session, position, preview.expiredBefore);
+  checkDirection(session, group, preview, dryRun);
+  noteRetries(session, group, preview);
   if (dryRun) return planned.map(({ queue, current, target }) => ({ ...placeOf(queue), offset: current, plannedOffset: target }));
   if (session.hasFailures)
     throw new Error('no offsets were reset because a broker could not be queried; to reset the others, select each with --brokerName');
   // A relative time would mean another position by the time that the broker is back.
   const to = typeof position.to === 'number' ? position.to : Date.now();
-  const resetAt = (master: string) => offsets.reset(group, topic, { ...options, brokerNames: [master] });
-  const done = (await session.each('brokers', options.brokerNames, resetAt)).flat();
-  const finish = `run "rocketmq resetOffsetByTime -g ${group} -t ${topic} -s ${to}${force ? '' : ' -f false'} ${onlyAbsent(scope)}"`;
+  const checked = { ...options, force: force ?? true };
+  const resetAt = (master: string) => offsets.reset(group, topic, { ...checked, brokerNames: [master] });
+  const done = (await session.each('brokers', checked.brokerNames, resetAt)).flat();
+  const finish = `run "rocketmq resetOffsetByTime -g ${group} -t ${topic} -s ${to}${directionFlag(options, preview)} ${onlyAbsent(scope)}"`;
   reportAbsent(session, scope, position.queue === undefined ? finish : 'repeat the command');
   return sortedByQueue(done.map(([queue, offset]) => ({ queue, offset }))).map(({ queue, offset }) => {
     const before = planned.find((row) => row.queue.brokerName === queue.brokerName && row.queue.queueId === queue.queueId);

@@ -51,7 +51,7 @@ export class AuditFindings {
         `${listener} has passed ${messages} in ${topic} without effect, beginning with ${messageId} at ${time}. ` +
         // A message that was handled before its listener became idempotent has no key either, and a reset would repeat its work.
         'To fix this: confirm in your data that this message had no effect, ' +
-        `run "rocketmq resetOffsetByTime -g ${nameInCluster(group)} -t ${nameInCluster(topic)} -s ${time}", then audit that period again`;
+        `run "rocketmq resetOffsetByTime -g ${nameInCluster(group)} -t ${nameInCluster(topic)} -s ${time} --direction backward", then audit that period again`;
       return { kind: 'no-effect', text, group, messageId, ...(keys[0] !== undefined && { key: keys[0] }) };
     });
   }

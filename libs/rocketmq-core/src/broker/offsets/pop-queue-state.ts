@@ -252,6 +252,12 @@ export class PopQueueState {
       .map((lease) => ({ ...lease, isSuspended: false }));
   }
 
+  /** The row that hands out the messages from `cursor` on again, and leaves the earlier ones as they are. */
+  rewoundTo(cursor: number): SavedRow {
+    const { leases, copies } = this.saved();
+    return { cursor, leases: leases.filter(({ queueOffset }) => queueOffset < cursor), copies };
+  }
+
   /** Fills a new row. @param nowMs handles up to this time count, because renewals since the save are not known */
   restore({ cursor, leases, attemptId, copies }: SavedRow, nowMs: number): void {
     this.list = leases.map(({ queueOffset, sinceMs, untilMs, count, isOrdered, isSuspended, isApacheClient, isAcknowledged }) => {

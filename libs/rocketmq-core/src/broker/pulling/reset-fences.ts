@@ -47,6 +47,25 @@ export class ResetFences {
     held.wakeQueue(position.topic, position.queueId);
   }
 
+  /**
+   * Lets a group receive the messages from `queueOffset` on again, without skipping an unfinished one before it. A queue that the group has not
+   * read that far stays as it is.
+   * @returns the offset at which the group continues; -1 if it has none
+   */
+  rewind(position: QueuePosition, queueOffset: number): number {
+    const { offsets, held } = this.options;
+    const committed = offsets.query(position);
+    if (committed < 0 || queueOffset >= Math.max(committed, offsets.queryPulled(position))) return committed;
+    const row = offsets.popRows.find(position);
+    if (row === undefined || queueOffset <= committed) {
+      this.reset(position, Math.min(queueOffset, committed));
+      return Math.min(queueOffset, committed);
+    }
+    offsets.popRows.put(position, row.rewoundTo(queueOffset));
+    held.wakeQueue(position.topic, position.queueId);
+    return queueOffset;
+  }
+
   /** Whether an administrator's change needs a reset to take effect, because a consumer may have another position in memory. */
   isNeeded(position: QueuePosition): boolean {
     const { offsets, consumers } = this.options;

@@ -66,6 +66,8 @@ const GROUPS_PER_SLICE = 32;
 
 /** Left out when it is 0, so that most answers are those of Apache. */
 const doneField = (doneCount: number) => (doneCount > 0 ? { doneCount } : {});
+const cursorField = (row: { readonly cursor: number; readonly floor: number } | undefined) =>
+  row !== undefined && row.cursor > row.floor ? { popCursor: row.cursor } : {};
 
 const isQueueOf = (topic: TopicConfig, queueId: number | undefined): queueId is number =>
   queueId !== undefined && queueId >= 0 && queueId < queueCountOf(topic);
@@ -93,7 +95,12 @@ export const consumingRequests = {
       if (committed >= 0)
         return {
           code: ResponseCode.SUCCESS,
-          header: { offset: committed, storeMark, ...doneField(doneCountOf(position, offsets, store)) },
+          header: {
+            offset: committed,
+            storeMark,
+            ...doneField(doneCountOf(position, offsets, store)),
+            ...cursorField(offsets.popRows.find(position)),
+          },
         };
       const { readQueueNums = 0 } = topics.find(topic) ?? {};
       const isEmpty = () => queueId >= 0 && queueId < readQueueNums && store.maxQueueOffset(topic, queueId) <= 0;

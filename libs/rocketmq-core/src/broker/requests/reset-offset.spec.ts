@@ -20,7 +20,7 @@ function setUp(useServerSideResetOffset: boolean) {
     groups: { find: () => ({}) as never },
     consumers: { find: () => ({ members: new Map([['c', { peer: { oneway: () => undefined } }]]) }) as never },
     store: { minQueueOffset: () => 0, maxQueueOffset: () => 9, queueOffsetByTime: () => search },
-    resets: offsets,
+    resets: { reset: (at, offset) => offsets.reset(at, offset), rewind: (at, offset) => (offsets.reset(at, offset), offset) },
     offsetsSaved: () => Promise.resolve(),
     config: { brokerName: 'b', useServerSideResetOffset },
     clock: new SystemClock(),

@@ -24,7 +24,7 @@ export interface ResetOffsetOptions {
   readonly offsets: OffsetTable;
   readonly consumers: Pick<ConsumerTable, 'find'>;
   readonly store: Pick<MessageStore, 'minQueueOffset' | 'maxQueueOffset' | 'queueOffsetByTime'>;
-  readonly resets: Pick<ResetFences, 'reset'>;
+  readonly resets: Pick<ResetFences, 'reset' | 'rewind'>;
   /** Resolves when the offsets are saved. */
   readonly offsetsSaved: () => Promise<void>;
   /** Read at every use: the setting may change while the broker runs. */
@@ -48,6 +48,7 @@ type Offsets = readonly (readonly [MessageQueue, number])[];
 /**
  * Sets a group to the offsets of a time. Either the broker keeps them and answers the next pulls with them, whether the group is online or not, or
  * it sends them to the consumers that are online now. As Java: AdminBrokerProcessor.resetOffset, resetOffsetInner, Broker2Client.resetOffset.
+ * Without `isForce`, a reset to a time never skips a message. Apache's broker of 5.x ignores that field when it keeps the reset.
  */
 export function invokeBrokerToResetOffset(options: ResetOffsetOptions): Handler<typeof InvokeBrokerToResetOffset> {
   return (received) => {
@@ -59,11 +60,18 @@ export function invokeBrokerToResetOffset(options: ResetOffsetOptions): Handler<
     const { timestamp = -1, offset, queueId = -1, isForce: force = false } = header;
     const request = { group, topic, topicConfig, timestamp, offset, queueId, force };
     received.subject = { queueId, timestamp, force };
+    if (isBackward(request) && options.consumers.find(group)?.messageModel === 'BROADCASTING') {
+      const remark = `the broker does not know the offsets of the broadcasting group ${group}, so a reset may skip messages and needs force`;
+      return { code: ResponseCode.SYSTEM_ERROR, remark };
+    }
     if (needsEveryMember(request, options)) return resetBroadcasting(request, options);
     if (options.config.useServerSideResetOffset) return resetHere(request, options);
     return resetInConsumers(request, options);
   };
 }
+
+/** mqadmin never sets `isForce` together with an offset. */
+const isBackward = ({ force, queueId, offset = -1 }: ResetRequest): boolean => !force && (queueId < 0 || offset === -1);
 
 /** @throws RequestRejected when the topic or the group does not exist, or no longer: its offsets would stay in the table for good */
 function checkBoth({ topic, group }: ResetRequest, { topics, groups }: ResetOffsetOptions): void {
@@ -94,9 +102,14 @@ async function targetsOf(request: ResetRequest, options: ResetOffsetOptions): Pr
 async function resetHere(request: ResetRequest, options: ResetOffsetOptions): Promise<Reply> {
   const { group, topic } = request;
   const { resets, offsetsSaved } = options;
-  const offsetTable = await targetsOf(request, options);
+  const targets = await targetsOf(request, options);
   checkBoth(request, options);
-  for (const [{ queueId }, target] of offsetTable) resets.reset({ group, topic, queueId }, target);
+  const offsetTable = targets.flatMap(([queue, target]): Offsets => {
+    const position = { group, topic, queueId: queue.queueId };
+    if (!isBackward(request)) resets.reset(position, target);
+    const next = isBackward(request) ? resets.rewind(position, target) : target;
+    return next < 0 ? [] : [[queue, next]];
+  });
   await offsetsSaved();
   return { code: ResponseCode.SUCCESS, body: encodeResetOffsetBody({ offsetTable }) };
 }

@@ -56,7 +56,7 @@ export class AdminClient {
     this.topics = new TopicAdmin(call, guard);
     const store = new StoreReader(call);
     this.groups = new GroupAdmin(call, this.topics, guard);
-    this.offsets = new OffsetAdmin(call, this.topics, store);
+    this.offsets = new OffsetAdmin(call, this.topics, this.groups, store);
     this.orderConf = new OrderConfAdmin(call);
     this.cluster = new ClusterAdmin(call);
     this.replication = new ReplicationAdmin(call);

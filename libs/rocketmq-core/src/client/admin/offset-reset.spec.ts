@@ -2,10 +2,11 @@ import { type Command, encodeConsumerConnection, GetBrokerConfig, GetConsumerCon
 import type { AdminCall } from './admin-call.js';
 import { BrokerScope } from './broker-scope.js';
 import { OffsetReset } from './offset-reset.js';
+import { resetRequest } from './reset-plan.js';
 import type { TopicAdmin } from './topics.js';
 
 /** Resets a broadcasting group at a broker that answers as Apache's do. */
-function resetAtApache(memberCount: number, config: string) {
+async function resetAtApache(memberCount: number, config: string) {
   const connectionSet = Array.from({ length: memberCount }, (_, at) => ({
     clientId: `c${at}`,
     clientAddr: 'h:2',
@@ -26,10 +27,9 @@ function resetAtApache(memberCount: number, config: string) {
   const broker = (_: string, command: Command) => Promise.resolve({ body: bodies.get(command) ?? Buffer.from('{}'), ext: new Map() });
   const topics = { route: () => Promise.resolve(undefined) };
   const topicScope = () => Promise.resolve(BrokerScope.at('h:1'));
-  return new OffsetReset({ broker, topicScope } as unknown as AdminCall, topics as unknown as TopicAdmin, undefined as never).reset(
-    'G',
-    'T',
-  );
+  const call = { broker, topicScope } as unknown as AdminCall;
+  const resets = new OffsetReset(call, topics as unknown as TopicAdmin, undefined as never, undefined as never, undefined as never);
+  return resets.apply(await resets.check(resetRequest('G', 'T', {})));
 }
 
 describe('the reset of a broadcasting group at a broker of Apache', () => {

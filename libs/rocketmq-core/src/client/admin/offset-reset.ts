@@ -14,31 +14,16 @@ import {
   ResponseCode,
 } from '../../protocol/index.js';
 import { readPropertiesText } from '../../runtime/index.js';
-import { isCallRefused } from '../errors.js';
+import { InvalidInput, isCallRefused, isNoPermission } from '../errors.js';
 import { staticTopicRefusal } from '../instance/fetch-route.js';
-import { parseSwitches } from '../config/ranges.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { type BrokerScope, REPEAT_THERE } from './broker-scope.js';
-import { unlessCallRefused, unlessRefusedWith } from './cluster-result.js';
-import { GroupAdmin } from './groups.js';
+import { acrossBrokers, mapConcurrently, unlessCallRefused, unlessRefusedWith } from './cluster-result.js';
+import type { GroupAdmin } from './groups.js';
+import { countsOf, directionRefusal, mayGoBothWays, planAt, type QueuePlan, type ResetOptions, type ResetRequest } from './reset-plan.js';
+import type { StoreReader } from './store-reader.js';
 import type { TopicAdmin } from './topics.js';
 import { UnknownNames } from './unknown-names.js';
-
-export interface ResetOptions extends AdminCallLimits {
-  /**
-   * Continue with the first message that was stored at this time or later, milliseconds since the epoch. `last` (default): continue behind the last
-   * stored message.
-   */
-  readonly to?: number | 'last';
-  /** Default true. With false, a reset never moves a group forward, at brokers that reset the offsets in the consumers, as those of 4.x do. */
-  readonly force?: boolean;
-  /** Reset this queue only. At brokers that reset the offsets in the consumers, the group must be offline. */
-  readonly queue?: MessageQueue;
-  /** Continue from this offset of `queue`, instead of a time. */
-  readonly offset?: number;
-  /** Reset the queues on these brokers only, for example to finish a reset that has missed them. */
-  readonly brokerNames?: readonly string[] | undefined;
-}
 
 export interface CloneOptions extends AdminCallLimits, Pick<ResetOptions, 'brokerNames'> {
   readonly topic?: string;
@@ -46,56 +31,118 @@ export interface CloneOptions extends AdminCallLimits, Pick<ResetOptions, 'broke
 
 const LAST = -1;
 
+type Offsets = readonly (readonly [MessageQueue, number])[];
+
+/** A reset that has passed its checks. */
+export interface CheckedReset {
+  readonly request: ResetRequest;
+  readonly scope: BrokerScope;
+  /** By address. It is empty if the reset is safe without knowing the positions. */
+  readonly plans: ReadonlyMap<string, readonly QueuePlan[] | Error>;
+}
+
 /** The methods of `OffsetAdmin` that a reset needs. */
 interface Positions {
   consumerOffset(group: string, queue: MessageQueue, limits: AdminCallLimits): Promise<number | undefined>;
   max(queue: MessageQueue, limits: AdminCallLimits): Promise<number>;
-  search(queue: MessageQueue, timestamp: number, limits: AdminCallLimits): Promise<number>;
   commit(group: string, queue: MessageQueue, offset: number, limits: AdminCallLimits): Promise<void>;
 }
 
 /** Sets the offsets of groups. Every method throws CallRefused and OperationFailed. */
 export class OffsetReset {
-  private readonly groups: GroupAdmin;
   private readonly unknown: UnknownNames;
 
   constructor(
     private readonly call: AdminCall,
     private readonly topics: TopicAdmin,
+    private readonly groups: GroupAdmin,
+    private readonly store: StoreReader,
     private readonly offsets: Positions,
   ) {
-    this.groups = new GroupAdmin(call, topics);
     this.unknown = new UnknownNames(call, this.groups);
+  }
+
+  /** Checks a reset and reads the positions that it needs. It changes nothing. @throws InvalidInput */
+  async check(request: ResetRequest): Promise<CheckedReset> {
+    const { group, topic, direction, timestamp = 0, limits } = request;
+    const scope = await this.brokersFor(request);
+    await this.assertTopic(scope, group, topic, limits);
+    // A broker that refuses these questions may still take the reset.
+    await Promise.all(scope.masters.map(({ address }) => this.assertReachesAll(request, address).catch(unlessCallRefused)));
+    const needsPlan = timestamp > 0 || (direction ?? 'both') !== 'both';
+    const { items, failures } = await acrossBrokers(needsPlan ? scope.masters : [], async ({ address }) => [
+      [address, await planAt(this.store, address, request)] as const,
+    ]);
+    // A user may have the permission to reset without that to inspect.
+    const unread = failures.filter(({ error }) => direction !== 'both' || !isNoPermission(error));
+    const plans = new Map<string, readonly QueuePlan[] | Error>([
+      ...items,
+      ...unread.map(({ address, error }) => [address, error] as const),
+    ]);
+    return { request, scope, plans };
+  }
+
+  /** @throws InvalidInput if these resets of a group have no direction, and together would both repeat and skip messages */
+  assertOneWay(resets: readonly CheckedReset[]): void {
+    const open = resets.filter(({ request }) => mayGoBothWays(request));
+    refuse(open[0] && directionRefusal(open[0].request.group, countsOf(open.flatMap(queuePlansOf))));
   }
 
   /**
    * Lets a group continue from another time or offset. Brokers of 5.x store the reset, whether the group is online or not. Older brokers pass it to
    * the consumers; when none is online, this client commits the offsets itself. As Java: resetOffsetByTimestamp and its old form.
-   * @returns the offsets that were set
+   * @returns the offsets at which the group continues
    */
-  async reset(group: string, topic: string, options: ResetOptions = {}): Promise<readonly (readonly [MessageQueue, number])[]> {
-    const { to = 'last', force = true, queue, offset, brokerNames, ...limits } = parseSwitches(options, ['force']);
-    const timestamp = to === 'last' ? LAST : to;
-    const header = {
-      group,
-      topic,
-      timestamp,
-      isForce: force,
-      queueId: queue?.queueId ?? -1,
-      ...(offset !== undefined && { offset }),
-    };
-    const rows: (readonly [MessageQueue, number])[] = [];
-    const scope = await this.brokersFor(topic, { queue, brokerNames }, limits);
-    await this.assertTopic(scope, group, topic, limits);
-    // A broker that refuses these questions may still take the reset.
-    await Promise.all(scope.masters.map(({ address }) => this.assertReachesAll(group, address, limits).catch(unlessCallRefused)));
+  async apply(checked: CheckedReset): Promise<Offsets> {
+    const { request, scope, plans } = checked;
+    const rows: Offsets[number][] = [];
+    // The queues of a broker that was missed may all be lagging, and the same call for them alone would skip messages.
+    const isReplay = mayGoBothWays(request) && countsOf(queuePlansOf(checked)).skipped === 0;
+    const finish = isReplay ? `${REPEAT_THERE}, with the direction backward unless it is meant to skip messages` : REPEAT_THERE;
     await scope.change(async (address) => {
-      // A user may have the permission to reset without that to inspect.
-      if (queue !== undefined) await unlessRefusedWith(ResponseCode.NO_PERMISSION, this.assertResetsOneQueue(group, address, limits));
-      const there = await this.askFor(address, header, limits);
-      rows.push(...(there ?? (await this.commitFor(group, topic, { timestamp, force, address, queue, offset, limits }))));
-    }, REPEAT_THERE);
+      const plan = plans.get(address) ?? [];
+      if (!isPlan(plan)) throw plan;
+      rows.push(...(await this.applyAt(address, request, plan)));
+    }, finish);
     return rows;
+  }
+
+  private async applyAt(address: string, request: ResetRequest, plan: readonly QueuePlan[]): Promise<Offsets> {
+    const { group, queue, direction = 'both', limits } = request;
+    const isPartial = direction === 'forward' && plan.some(({ target, wanted }) => target !== wanted);
+    // A user may have the permission to reset without that to inspect.
+    if (queue !== undefined || isPartial)
+      await unlessRefusedWith(ResponseCode.NO_PERMISSION, this.assertResetsOneQueue(group, address, limits));
+    if (direction === 'backward' && (await this.storesResets(address, limits))) return this.rewindAt(address, request, plan);
+    if (isPartial) return mapConcurrently(plan, (one) => this.moveQueue(address, request, one, one.skipped > 0));
+    return this.send(address, request, direction !== 'backward', plan[0]?.timestamp);
+  }
+
+  /** Names the offset of each queue, because Apache's brokers of 5.x and our earlier ones ignore `isForce`. */
+  private async rewindAt(address: string, request: ResetRequest, plan: readonly QueuePlan[]): Promise<Offsets> {
+    const { group, topic, limits } = request;
+    const isLagging = ({ current, wanted, maxOffset }: QueuePlan) => current <= wanted && wanted < maxOffset;
+    const progress = plan.some(isLagging) ? await this.groups.progressAt(address, group, topic, limits) : [];
+    const pulled = new Map(progress.map(({ queue, offsets }) => [queue.queueId, offsets.pullOffset]));
+    // A consumer may have finished messages behind the position, although an earlier one keeps its committed offset back.
+    const hasRead = ({ queue, current, wanted }: QueuePlan) => wanted < Math.max(current, pulled.get(queue.queueId) ?? 0);
+    return mapConcurrently(plan, (one) => this.moveQueue(address, request, one, hasRead(one)));
+  }
+
+  private async moveQueue(address: string, request: ResetRequest, plan: QueuePlan, isNeeded: boolean): Promise<Offsets[number]> {
+    const { queue, target, minOffset, keepsLeases, timestamp } = plan;
+    if (!isNeeded) return [queue, plan.current];
+    const offset = keepsLeases ? undefined : Math.max(target, minOffset);
+    const rows = await this.send(address, { ...request, queue, offset }, request.direction !== 'backward', timestamp);
+    return rows.find(([{ queueId }]) => queueId === queue.queueId) ?? [queue, target];
+  }
+
+  /** @param searchedMs the time for which this broker finds the first message of the requested time */
+  private async send(address: string, request: ResetRequest, isForce: boolean, searchedMs: number | undefined): Promise<Offsets> {
+    const { group, topic, queue, offset, limits } = request;
+    const timestamp = searchedMs ?? request.timestamp ?? LAST;
+    const header = { group, topic, timestamp, isForce, queueId: queue?.queueId ?? -1, ...(offset !== undefined && { offset }) };
+    return (await this.askFor(address, header, limits)) ?? this.commitFor(address, request, isForce);
   }
 
   /** Copies the offsets of one group to another, in one topic, or in all topics in which the source has ever committed. */
@@ -124,8 +171,8 @@ export class OffsetReset {
     return decodeQueryCorrectionOffsetBody((await this.call.broker(address, QueryCorrectionOffset, header, limits)).body).correctionOffsets;
   }
 
-  /** Whether the broker stores a reset itself, and then ignores `force`. Other brokers pass it to the consumers. */
-  async storesResets(address: string, limits: AdminCallLimits): Promise<boolean> {
+  /** Whether the broker stores a reset itself. Other brokers pass it to the consumers. */
+  private async storesResets(address: string, limits: AdminCallLimits): Promise<boolean> {
     const config = await unlessRefusedWith(ResponseCode.NO_PERMISSION, this.call.broker(address, GetBrokerConfig, {}, limits));
     // Brokers of 4.x show their settings to every user. Later ones require a permission on the cluster, and store resets by default.
     if (config === undefined) return true;
@@ -143,7 +190,7 @@ export class OffsetReset {
     address: string,
     header: HeaderOf<(typeof InvokeBrokerToResetOffset)['request']>,
     limits: AdminCallLimits,
-  ): Promise<readonly (readonly [MessageQueue, number])[] | undefined> {
+  ): Promise<Offsets | undefined> {
     try {
       return decodeResetOffsetBody((await this.call.broker(address, InvokeBrokerToResetOffset, header, limits)).body).offsetTable;
     } catch (error) {
@@ -164,10 +211,13 @@ export class OffsetReset {
   }
 
   /** Apache's brokers of 5.x give a reset to the first member that pulls, also in a broadcasting group. As Java: PullMessageProcessor. */
-  private async assertReachesAll(group: string, address: string, limits: AdminCallLimits): Promise<void> {
+  private async assertReachesAll({ group, direction = 'both', limits }: ResetRequest, address: string): Promise<void> {
     const { body, ext } = await this.call.broker(address, GetConsumerConnectionList, { consumerGroup: group }, limits);
     const { messageModel, connectionSet } = decodeConsumerConnection(body);
-    if (messageModel !== 'BROADCASTING' || connectionSet.length < 2 || ext.has(RESETS_ALL_MEMBERS)) return;
+    if (messageModel !== 'BROADCASTING') return;
+    if (direction !== 'both')
+      throw new InvalidInput('direction', `the brokers do not know the offsets of the broadcasting group ${group}: omit the direction`);
+    if (connectionSet.length < 2 || ext.has(RESETS_ALL_MEMBERS)) return;
     if (!(await this.storesResets(address, limits))) return;
     const remedy = 'stop the members, delete their offset files, and restart them from the desired position';
     throw new OperationFailed(
@@ -177,7 +227,7 @@ export class OffsetReset {
   }
 
   /** @throws InvalidInput for a static topic */
-  private async brokersFor(topic: string, { queue, brokerNames }: ResetOptions, limits: AdminCallLimits): Promise<BrokerScope> {
+  private async brokersFor({ topic, queue, brokerNames, limits }: ResetRequest): Promise<BrokerScope> {
     const refusal = staticTopicRefusal(topic, await this.topics.route(topic, limits));
     if (refusal !== undefined) throw refusal;
     return queue === undefined
@@ -185,23 +235,12 @@ export class OffsetReset {
       : this.call.targetScope({ brokerName: queue.brokerName }, limits);
   }
 
-  private async commitFor(
-    group: string,
-    topic: string,
-    target: {
-      readonly timestamp: number;
-      readonly force: boolean;
-      readonly address: string;
-      readonly queue: MessageQueue | undefined;
-      readonly offset: number | undefined;
-      readonly limits: AdminCallLimits;
-    },
-  ): Promise<(readonly [MessageQueue, number])[]> {
-    const { timestamp, force, address, queue, offset, limits } = target;
+  private async commitFor(address: string, request: ResetRequest, force: boolean): Promise<Offsets> {
+    const { group, topic, timestamp = LAST, queue, offset, limits } = request;
     const queues = queue === undefined ? await this.topics.queuesAt(topic, address, limits) : [queue];
     const rows: (readonly [MessageQueue, number])[] = [];
     for (const one of queues) {
-      const byTime = () => (timestamp === LAST ? this.offsets.max(one, limits) : this.offsets.search(one, timestamp, limits));
+      const byTime = () => (timestamp === LAST ? this.offsets.max(one, limits) : this.store.offsetAt(address, one, timestamp, limits));
       const newOffset = offset ?? (await byTime());
       const offsetMax = force ? Infinity : ((await this.offsets.consumerOffset(group, one, limits)) ?? 0);
       if (newOffset <= offsetMax) await this.offsets.commit(group, one, newOffset, limits);
@@ -210,6 +249,10 @@ export class OffsetReset {
     return rows;
   }
 }
+
+const isPlan = (plan: readonly QueuePlan[] | Error): plan is readonly QueuePlan[] => Array.isArray(plan);
+
+const queuePlansOf = ({ plans }: CheckedReset): readonly QueuePlan[] => [...plans.values()].filter(isPlan).flat();
 
 function refuse(reason: Error | undefined): void {
   if (reason !== undefined) throw reason;

@@ -14,8 +14,10 @@ import { isCallRefused } from '../errors.js';
 import { present, queueHeader } from '../instance/calls.js';
 import { queueText } from '../message-queues.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
-import { type CloneOptions, OffsetReset, type ResetOptions } from './offset-reset.js';
+import type { GroupAdmin } from './groups.js';
+import { type CheckedReset, type CloneOptions, OffsetReset } from './offset-reset.js';
 import { gapEndOf } from './reset-gap.js';
+import { type ResetOptions, resetRequest, type ResetRequest } from './reset-plan.js';
 import { previewReset, type ResetPreview } from './reset-preview.js';
 import { setOffset } from './set-offset.js';
 import type { StoreReader } from './store-reader.js';
@@ -28,26 +30,47 @@ export class OffsetAdmin {
   constructor(
     private readonly call: AdminCall,
     topics: TopicAdmin,
+    private readonly groups: GroupAdmin,
     private readonly store: StoreReader,
   ) {
-    this.resets = new OffsetReset(call, topics, this);
+    this.resets = new OffsetReset(call, topics, groups, store, this);
   }
 
   /**
    * Lets a group continue from another time or offset, in every queue of the topic or in one. The group may be online. Logs a warning if
    * retention has deleted messages since that time.
-   * @returns the offsets that were set
+   * @returns the offsets at which the group continues
+   * @throws InvalidInput for the field `direction` if that is omitted, and the reset would both repeat and skip messages
    */
-  async reset(group: string, topic: string, options: ResetOptions = {}): Promise<readonly (readonly [MessageQueue, number])[]> {
-    const rows = await this.resets.reset(group, topic, options);
-    // The reset has succeeded, so the lookup for its warning must not fail the call.
-    await this.warnOfGap(group, topic, options, rows).catch(() => undefined);
+  reset(group: string, topic: string, options: ResetOptions = {}): Promise<readonly (readonly [MessageQueue, number])[]> {
+    return this.resetTopics(group, [topic], options);
+  }
+
+  /** As `reset`, with one check of the direction for all topics. It throws after it has reset all the queues that it can. @internal */
+  async resetTopics(
+    group: string,
+    topics: readonly string[],
+    options: ResetOptions,
+  ): Promise<readonly (readonly [MessageQueue, number])[]> {
+    const checked: CheckedReset[] = [];
+    const errors: unknown[] = [];
+    const note = (error: unknown) => errors.push(error);
+    for (const topic of topics) await this.resets.check(resetRequest(group, topic, options)).then((one) => checked.push(one), note);
+    this.resets.assertOneWay(checked);
+    const rows: (readonly [MessageQueue, number])[] = [];
+    for (const one of checked)
+      await this.resets.apply(one).then((done) => {
+        rows.push(...done);
+        // The reset has succeeded, so the lookup for its warning must not fail the call.
+        return this.warnOfGap(one.request, done).catch(() => undefined);
+      }, note);
+    if (errors.length > 0) throw errors[0];
     return rows;
   }
 
   /** What `reset` would do now. Changes nothing. @throws InvalidInput */
-  previewReset(group: string, topic: string, options: ResetOptions = {}): Promise<ResetPreview> {
-    return previewReset({ call: this.call, store: this.store, resets: this.resets }, group, topic, options);
+  async previewReset(group: string, topic: string, options: ResetOptions = {}): Promise<ResetPreview> {
+    return previewReset({ call: this.call, store: this.store, groups: this.groups }, resetRequest(group, topic, options));
   }
 
   /** Copies the offsets of one group to another, in one topic, or in all topics in which the source has ever committed. */
@@ -127,15 +150,9 @@ export class OffsetAdmin {
     return timestamp < 0 ? undefined : timestamp;
   }
 
-  private async warnOfGap(
-    group: string,
-    topic: string,
-    options: ResetOptions,
-    rows: readonly (readonly [MessageQueue, number])[],
-  ): Promise<void> {
-    const { to: timeMs, offset, timeoutMs, signal } = options;
-    if (typeof timeMs !== 'number' || timeMs <= 0 || offset !== undefined) return;
-    const limits = { ...(timeoutMs !== undefined && { timeoutMs }), ...(signal && { signal }) };
+  private async warnOfGap(request: ResetRequest, rows: readonly (readonly [MessageQueue, number])[]): Promise<void> {
+    const { group, topic, timestamp: timeMs = 0, limits } = request;
+    if (timeMs === 0) return;
     // A queue that still has its first message is reset to offset 0.
     const moved = rows.filter(([, target]) => target > 0);
     for (const brokerName of new Set(moved.map(([queue]) => queue.brokerName))) {

@@ -1,11 +1,15 @@
-import type { MessageQueue } from '../../protocol/index.js';
-import { ranged, parseSwitches } from '../config/ranges.js';
+import { type MessageQueue, popRetryTopics, retryTopic, topicProblem } from '../../protocol/index.js';
+import { ranged } from '../config/ranges.js';
 import { InvalidInput } from '../errors.js';
 import { queueText } from '../message-queues.js';
 import type { AdminCall } from './admin-call.js';
-import { acrossBrokers, type ClusterResult, mapConcurrently } from './cluster-result.js';
-import type { OffsetReset, ResetOptions } from './offset-reset.js';
+import { ClusterAdmin } from './cluster.js';
+import { acrossBrokers, type BrokerAddress, type ClusterResult } from './cluster-result.js';
+import { DelayedAdmin } from './delayed.js';
+import type { GroupAdmin } from './groups.js';
+import { backlogOf } from './queue-lags.js';
 import { gapEndOf } from './reset-gap.js';
+import { countsOf, directionRefusal, mayGoBothWays, planAt, type ResetRequest } from './reset-plan.js';
 import { sumOf } from './rows.js';
 import type { StoreReader } from './store-reader.js';
 
@@ -24,6 +28,10 @@ export interface ResetPreview extends ClusterResult<QueueReset> {
   readonly repeated: number;
   /** Stored messages that the group would never receive. */
   readonly skipped: number;
+  /** Whether `reset` would be refused, because it has no `direction` and would both repeat and skip messages. */
+  readonly needsDirection: boolean;
+  /** The retries that the group would still receive after it has skipped messages, including those of its other topics. 0 for a reset that only repeats. */
+  readonly waitingRetries: number | 'unknown';
   /**
    * Set if the time of the reset lies before the oldest message, because retention has deleted earlier ones. The group would receive all messages
    * only from this later time on, in milliseconds since the epoch.
@@ -31,35 +39,58 @@ export interface ResetPreview extends ClusterResult<QueueReset> {
   readonly expiredBefore?: number;
 }
 
-export async function previewReset(
-  { call, store, resets }: { readonly call: AdminCall; readonly store: StoreReader; readonly resets: Pick<OffsetReset, 'storesResets'> },
-  group: string,
-  topic: string,
-  options: ResetOptions,
-): Promise<ResetPreview> {
-  const { to = 'last', force = true, queue: only, offset, brokerNames, ...limits } = parseSwitches(options, ['force']);
-  const timestamp = to === 'last' ? undefined : ranged('to', to, 0, [0, Number.MAX_SAFE_INTEGER]);
-  if (offset !== undefined && only === undefined) throw new InvalidInput('offset', 'the offset option requires the queue option');
-  const chosen = only === undefined ? brokerNames : [only.brokerName];
+interface PreviewParts {
+  readonly call: AdminCall;
+  readonly store: StoreReader;
+  readonly groups: GroupAdmin;
+}
+
+export async function previewReset(parts: PreviewParts, request: ResetRequest): Promise<ResetPreview> {
+  const { call, store } = parts;
+  const { group, topic, timestamp: timeMs, queue: only, offset, limits } = request;
+  const chosen = only === undefined ? request.brokerNames : [only.brokerName];
   const brokers = (await store.brokersOf(topic, limits)).filter(({ brokerName }) => chosen?.includes(brokerName) ?? true);
   const gapEnds: number[] = [];
-  const { items, failures } = await acrossBrokers(brokers, async ({ address }) => {
-    const queues = (await store.queues(address, topic, limits)).filter(({ queue }) => !only || queue.queueId === only.queueId);
-    const mayAdvance = force || (await resets.storesResets(address, limits));
-    const rows = await mapConcurrently(queues, async ({ queue, minOffset, maxOffset }) => {
-      const target = offset ?? (timestamp === undefined ? maxOffset : await store.offsetAt(address, queue, timestamp, limits));
-      const current = await store.committed(address, queue, group, limits);
-      return { queue, current, target: mayAdvance ? target : Math.min(target, current), minOffset, maxOffset };
-    });
-    const timeMs = offset === undefined ? timestamp : undefined;
-    const gapEnd = timeMs === undefined ? undefined : await gapEndOf(call, { address, timeMs, queues: rows }, limits);
+  const { items: plans, failures } = await acrossBrokers(brokers, async ({ address }) => {
+    const queues = await planAt(store, address, request);
+    const gapEnd = timeMs === undefined ? undefined : await gapEndOf(call, { address, timeMs, queues }, limits);
     if (gapEnd !== undefined) gapEnds.push(gapEnd);
-    return rows;
+    return queues;
   });
-  if (only !== undefined && items.length + failures.length === 0)
+  if (only !== undefined && plans.length + failures.length === 0)
     throw new InvalidInput('queue', `queue ${queueText(only)} does not exist`);
-  if (offset !== undefined) for (const { minOffset, maxOffset } of items) ranged('offset', offset, 0, [minOffset, maxOffset]);
-  const moves = items.map(({ current, target, minOffset, maxOffset }) => target - Math.min(Math.max(current, minOffset), maxOffset));
-  const counts = { repeated: sumOf(moves, (move) => Math.max(0, -move)), skipped: sumOf(moves, (move) => Math.max(0, move)) };
-  return { items, failures, ...counts, ...(gapEnds.length > 0 && { expiredBefore: Math.max(...gapEnds) }) };
+  if (offset !== undefined) for (const { minOffset, maxOffset } of plans) ranged('offset', offset, 0, [minOffset, maxOffset]);
+  const counts = countsOf(plans);
+  const answering = brokers.filter(({ address }) => !failures.some((failure) => failure.address === address));
+  return {
+    items: plans.map(({ queue, current, target, minOffset, maxOffset }) => ({ queue, current, target, minOffset, maxOffset })),
+    failures,
+    ...counts,
+    needsDirection: mayGoBothWays(request) && directionRefusal(group, counts) !== undefined,
+    waitingRetries: counts.skipped > 0 || isToEnd(request) ? await waitingRetries(parts, answering, request) : 0,
+    ...(gapEnds.length > 0 && { expiredBefore: Math.max(...gapEnds) }),
+  };
+}
+
+/** A group whose messages have all failed has no backlog, but whoever skips to the end expects it to fall silent. */
+const isToEnd = ({ timestamp, offset, direction }: ResetRequest): boolean =>
+  (timestamp ?? offset) === undefined && direction !== 'backward';
+
+async function waitingRetries(
+  { call, store, groups }: PreviewParts,
+  brokers: readonly BrokerAddress[],
+  { group, topic, limits }: ResetRequest,
+): Promise<number | 'unknown'> {
+  const [owner, resetTopic] = [call.nameInCluster(group), call.nameInCluster(topic)];
+  const topics = [retryTopic(owner), ...popRetryTopics(owner, resetTopic)].filter((name) => topicProblem(name) === undefined);
+  const delayed = new DelayedAdmin(call, store, new ClusterAdmin(call));
+  const { items, failures } = await acrossBrokers(brokers, async ({ address }) => {
+    const counts = [await delayed.countFor(retryTopic(owner), address, limits)];
+    for (const name of topics) {
+      if (name === resetTopic || (await store.queues(address, name, limits)).length === 0) continue;
+      counts.push(sumOf(await groups.backlogAt(address, group, name, limits), ({ offsets }) => backlogOf(offsets).lag));
+    }
+    return counts;
+  });
+  return failures.length > 0 ? 'unknown' : sumOf(items, (count) => count);
 }

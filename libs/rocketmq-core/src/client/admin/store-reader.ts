@@ -17,6 +17,7 @@ import {
   type TopicOffset,
   TRUNCATED,
   UNINDEXED,
+  VersionGate,
 } from '../../protocol/index.js';
 import { isCallRefused } from '../errors.js';
 import { topicName } from '../input-text.js';
@@ -40,6 +41,13 @@ export interface QueueRange {
   readonly queue: MessageQueue;
   readonly from: number;
   readonly to: number;
+}
+
+interface FoundOffset {
+  readonly offset: number;
+  readonly timestamp: number;
+  /** False if the broker answers with the nearest message, which may be an earlier one. */
+  readonly isExact: boolean;
 }
 
 type IndexQuery = HeaderOf<(typeof QueryMessage)['request']>;
@@ -97,10 +105,23 @@ export class StoreReader {
     return queues.map(({ queue, minOffset, maxOffset }) => ({ address, queue, from: minOffset, to: maxOffset }));
   }
 
-  /** The offset of the first message that was stored at the time or later. */
+  /** The offset of the first message that was stored at the time or later. A 4.x broker may answer with an earlier one. */
   async offsetAt(address: string, queue: MessageQueue, timestamp: number, limits: AdminCallLimits): Promise<number> {
-    const { header } = await this.call.broker(address, SearchOffsetByTimestamp, { ...queueHeader(queue), timestamp }, limits);
-    return present(SearchOffsetByTimestamp, address, header.offset);
+    return (await this.startAt(address, queue, timestamp, limits)).offset;
+  }
+
+  /**
+   * As `offsetAt`, with the time for which the broker finds that offset. The search of a 4.x broker ends at any of the messages with the
+   * given time, so it is asked for the millisecond before. As Java 4.9: ConsumeQueue.getOffsetInQueueByTime.
+   */
+  async startAt(address: string, queue: MessageQueue, timestamp: number, limits: AdminCallLimits): Promise<FoundOffset> {
+    const found = await this.search(address, queue, timestamp, limits);
+    return found.isExact || timestamp === 0 ? found : this.search(address, queue, timestamp - 1, limits);
+  }
+
+  private async search(address: string, queue: MessageQueue, timestamp: number, limits: AdminCallLimits): Promise<FoundOffset> {
+    const { header, version } = await this.call.broker(address, SearchOffsetByTimestamp, { ...queueHeader(queue), timestamp }, limits);
+    return { offset: present(SearchOffsetByTimestamp, address, header.offset), timestamp, isExact: version >= VersionGate.SEARCH_BOUNDARY };
   }
 
   async rangeInPeriod(address: string, stored: TopicQueue, options: StorePeriod & AdminCallLimits): Promise<QueueRange> {
@@ -109,7 +130,7 @@ export class StoreReader {
     if (maxOffset <= minOffset || (begin > 0 && lastUpdateTimestamp < begin)) return { address, queue, from: maxOffset, to: maxOffset };
     const from = begin === 0 ? minOffset : await this.offsetAt(address, queue, begin, options);
     // One more, because a 4.x broker answers with the message nearest to the time, which may be the last one of the period.
-    const to = lastUpdateTimestamp <= end ? maxOffset : (await this.offsetAt(address, queue, end + 1, options)) + 1;
+    const to = lastUpdateTimestamp <= end ? maxOffset : (await this.search(address, queue, end + 1, options)).offset + 1;
     return { address, queue, from: Math.max(from, minOffset), to: Math.min(to, maxOffset) };
   }
 
@@ -120,8 +141,18 @@ export class StoreReader {
 
   /** For a group that has not committed, a broker returns 0 while the first message of the queue is in its memory, and later nothing. */
   async position(address: string, queue: MessageQueue, group: string, limits: AdminCallLimits): Promise<number | undefined> {
+    return (await this.progress(address, queue, group, limits)).offset;
+  }
+
+  /** As `position`. Our brokers add the end of the popped messages while some of them are unfinished. */
+  async progress(
+    address: string,
+    queue: MessageQueue,
+    group: string,
+    limits: AdminCallLimits,
+  ): Promise<{ readonly offset?: number | undefined; readonly popCursor?: number | undefined }> {
     const answer = this.call.broker(address, QueryConsumerOffset, { consumerGroup: group, ...queueHeader(queue) }, limits);
-    return (await unlessRefusedWith(ResponseCode.QUERY_NOT_FOUND, answer))?.header.offset;
+    return (await unlessRefusedWith(ResponseCode.QUERY_NOT_FOUND, answer))?.header ?? {};
   }
 
   /** The messages of a range that are still stored, oldest first. */

@@ -90,7 +90,8 @@ export const QueryConsumerOffset = defineCommand({
     ...topicFields,
   },
   // `doneCount` is an extension, as in OffsetWrapper: it gives the lag to users who may only consume.
-  response: { offset: required(offset), doneCount: optional(offset), storeMark: optional(string) },
+  // `popCursor` is one too: the end of the popped messages, while some of them are unfinished.
+  response: { offset: required(offset), doneCount: optional(offset), popCursor: optional(offset), storeMark: optional(string) },
 });
 
 export const UpdateConsumerOffset = defineCommand({

@@ -68,11 +68,11 @@ export async function pendingLetters(tools: BrokerTools, queues: readonly QueueR
 
 /** Half messages count as open until the check of the broker has passed them, which runs every `transactionCheckInterval`. */
 async function transactions(
-  { call, topics, store }: BrokerTools,
+  { call, topics, groups, store }: BrokerTools,
   { brokerName, address }: BrokerAddress,
   limits: AdminCallLimits,
 ): Promise<Count> {
-  const offsets = new OffsetAdmin(call, topics, store);
+  const offsets = new OffsetAdmin(call, topics, groups, store);
   const queue = { topic: TRANS_HALF_TOPIC, brokerName, queueId: 0 };
   const passed = (await offsets.consumerOffset(TRANSACTION_GROUP, queue, limits)) ?? (await offsets.min(queue, limits));
   const givenUp = await abandonedCount(store, address, limits);
