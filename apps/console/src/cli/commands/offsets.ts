@@ -44,7 +44,7 @@ function noteRetries({ output }: Session, group: string, { waitingRetries }: Res
 }
 
 /** Each broker gets its own call, so the direction is checked here for all of them. */
-function checkDirection({ output }: Session, group: string, { needsDirection, repeated, skipped }: ResetPreview, dryRun: boolean): void {
+function checkDirection({ output }: Session, group: string, { needsDirection, repeated, skipped }: ResetPreview, dryRun = false): void {
   if (!needsDirection) return;
   const effect = `the reset would repeat ${repeated} ${repeated === 1 ? 'message' : 'messages'} and skip ${skipped} that ${group} has not finished`;
   const remedy = 'add --direction backward to only repeat, --direction forward to only skip, or --direction both';
