@@ -21,7 +21,7 @@ const exportedBy = (project) =>
       return end === undefined ? [start] : filesOf(project, end).filter((file) => file.startsWith(start));
     });
 
-function bundle(project, entries, { moduleSideEffects = () => true, ...output }) {
+function bundle(project, entries, { moduleSideEffects = () => true, isOutside = () => false, ...output }) {
   return build({
     cwd: resolve(project, 'dist'),
     input: Object.fromEntries(entries.map((file) => [nameOf(project, file).slice(0, -'.js'.length), file])),
@@ -29,7 +29,7 @@ function bundle(project, entries, { moduleSideEffects = () => true, ...output })
     tsconfig: false,
     // The manifests say `sideEffects: false`, which would remove the check of Nest that runs at import.
     treeshake: { moduleSideEffects },
-    external: (id) => id.endsWith('.cjs') || !(id.startsWith('.') || isAbsolute(id)),
+    external: (id) => isOutside(id) || id.endsWith('.cjs') || !(id.startsWith('.') || isAbsolute(id)),
     // Rolldown requires the second value for groups that leave out their dependencies.
     preserveEntrySignatures: output.codeSplitting?.includeDependenciesRecursively === false ? 'allow-extension' : 'strict',
     // The sources import some modules of the same layer on demand, which shortens the start of the tests.
@@ -40,7 +40,7 @@ function bundle(project, entries, { moduleSideEffects = () => true, ...output })
 }
 
 async function replaceModules(project, entries, options) {
-  const modules = filesOf(project, '.js');
+  const modules = filesOf(project, '.js').filter((file) => options.isOutside?.(file) !== true);
   const { output } = await bundle(project, entries, options);
   const written = new Set(output.map(({ fileName }) => fileName));
   for (const file of modules) if (!written.has(nameOf(project, file))) rmSync(file);
@@ -79,6 +79,17 @@ export function joinEntries(project, separateFiles) {
   return replaceModules(project, entries, {
     chunkFileNames: 'src/shared-[hash].js',
     codeSplitting: { groups: [{ debugName: 'plain', name }] },
+  });
+}
+
+/** Joins the modules of the command `rocketmq`. They stay in their folder, because some of them find files relative to themselves. */
+export function joinCommands(project) {
+  const folder = resolve(project, 'dist/cli') + sep;
+  return replaceModules(project, [`${folder}main.js`], {
+    isOutside: (id) => isAbsolute(id) && !id.startsWith(folder),
+    chunkFileNames: 'cli/[name].js',
+    // Rolldown expects these paths to be relative to `dist`.
+    paths: (id) => (isAbsolute(id) ? `./${nameOf(project, id)}` : id),
   });
 }
 

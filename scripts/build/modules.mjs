@@ -2,7 +2,7 @@
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { compile } from './compile.mjs';
-import { joinEntries, joinLayers } from './layers.mjs';
+import { joinCommands, joinEntries, joinLayers } from './layers.mjs';
 import { filesUnder, isSource, namesIn, projects } from './tree.mjs';
 
 /** [source, target] of the files that `tsconfig.build.json` of a project names. */
@@ -24,5 +24,6 @@ await Promise.all(files.map(([source, target]) => compile(source, target)));
 // The sample looks for its migrations beside its `src`, which is compiled to `dist/src` here.
 cpSync('apps/sample-order/migrations', 'apps/sample-order/dist/migrations', { recursive: true });
 await joinLayers('libs/rocketmq-core');
+await joinCommands('apps/console');
 // A joined file loads all its packages before it runs, but this check has to run before @nestjs/microservices is loaded.
 await joinEntries('libs/nest-rocketmq', ['src/compat/check-at-import.js']);

@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import module from 'node:module';
 import { launch } from 'rocketmq-core/internal/launch';
 
 const interrupt = new AbortController();
@@ -14,7 +15,14 @@ function onSignal(signal: NodeJS.Signals): void {
   interrupt.abort(signal);
 }
 
+/** Node 22 and later can keep compiled code. Its default folder is not used, because other users could put code there. */
+function keepCompiledCode(): void {
+  const { HOME: home } = process.env;
+  if (home && 'enableCompileCache' in module) module.enableCompileCache(`${home}/.cache/rocketmq`);
+}
+
 async function runCommand(): Promise<void> {
+  keepCompiledCode();
   const { runCli } = await import('./run-cli.js');
   for (const signal of signals) process.on(signal, onSignal);
   const { stdout, stderr, env } = process;

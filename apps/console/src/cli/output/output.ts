@@ -1,6 +1,7 @@
+import { createRequire } from 'node:module';
 import { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
-import { Presets, SingleBar } from 'cli-progress';
+import type * as Progress from 'cli-progress';
 import type { Problem } from '../../api/index.js';
 import { printable, printableJson } from './printable.js';
 import { LargeList, type Report, reportLine, reportLines } from './report.js';
@@ -10,7 +11,7 @@ export type Sink = Writable & { readonly isTTY?: boolean; readonly columns?: num
 
 /** Writes results to stdout, and everything else to stderr. */
 export class Output {
-  private bar: SingleBar | undefined;
+  private bar: Progress.SingleBar | undefined;
   private hasPrinted = false;
 
   constructor(
@@ -57,6 +58,8 @@ export class Output {
   progress(unit: string, total: number): (steps?: number) => void {
     this.endProgress();
     if (this.stderr.isTTY === true && total > 1) {
+      // Most commands show no bar, and the library would add a tenth to their start.
+      const { Presets, SingleBar } = createRequire(import.meta.url)('cli-progress') as typeof Progress;
       const format = `{bar} {value}/{total} ${unit}, {eta_formatted} left`;
       // With `linewrap` the bar changes no mode of the terminal, which a killed process could not restore.
       this.bar = new SingleBar({ stream: this.stderr, format, barsize: 24, clearOnComplete: true, linewrap: true }, Presets.shades_classic);
