@@ -160,7 +160,11 @@ describe('dead letters', () => {
     const letters = client.deadLetters();
     expect(await letters.redrive('G', { limit: 1 })).toMatchObject({ seen: 1, redriven: 1, ended: 'limit' });
     const ending = new AbortController();
-    expect(await letters.redrive('G', { signal: ending.signal, onEach: () => ending.abort() })).toMatchObject({
+    const abortAndChoose = () => {
+      ending.abort();
+      return true;
+    };
+    expect(await letters.redrive('G', { signal: ending.signal, select: abortAndChoose })).toMatchObject({
       redriven: 1,
       ended: 'aborted',
     });

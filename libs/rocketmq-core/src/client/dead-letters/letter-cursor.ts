@@ -7,7 +7,7 @@ const PAGE = 32;
 interface CursorParts {
   readonly read: (queueOffset: number, countMax: number) => Promise<QueuePage>;
   /** Records that the run has dealt with all letters below the offset. */
-  readonly passed: (queueOffset: number) => Promise<void>;
+  readonly passed: (queueOffset: number) => void;
 }
 
 /** Walks through the letters that a redrive reads in one queue, and records its position after each page. */
@@ -25,7 +25,7 @@ export class LetterCursor {
   /** @returns the next letter, or undefined at the end or if `isOver` */
   async peek(isOver: () => boolean): Promise<MessageExt | undefined> {
     while (this.page.length === 0 && !isOver()) {
-      await this.savePosition();
+      this.notePosition();
       const span = this.progress.spans[this.spanIndex];
       if (span === undefined) break;
       if (!(await this.readPage(span))) this.spanIndex += 1;
@@ -39,8 +39,8 @@ export class LetterCursor {
     if (letter !== undefined) this.moveTo(letter.queueOffset + 1);
   }
 
-  async savePosition(): Promise<void> {
-    if (this.hasMoved) await this.parts.passed(this.offset);
+  notePosition(): void {
+    if (this.hasMoved) this.parts.passed(this.offset);
     this.hasMoved = false;
   }
 

@@ -48,9 +48,9 @@ export interface RedriveOptions extends DeadLetterSelection {
    * letters independently: such a run neither reads nor changes their states.
    */
   readonly progressGroup?: string;
-  /** Called after each message; the run waits for the returned promise. */
+  /** Called for each message in order, when its outcome is stored. The run waits for the returned promise. */
   readonly onEach?: (letter: DeadLetter, fate: RedriveFate) => void | Promise<void>;
-  /** Ends the run after the current message. */
+  /** Ends the run when the messages that it has already chosen are sent, which are at most 32. */
   readonly signal?: AbortSignal;
 }
 

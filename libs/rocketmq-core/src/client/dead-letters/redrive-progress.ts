@@ -14,10 +14,22 @@ export interface RedriveProgress {
   readonly passedOverCount?: number;
   readonly states?: LetterStates;
   beforeSend?(): Promise<void>;
-  resent(queueOffset: number): Promise<void>;
+  /** @param queueOffsets in ascending order @param firstUnsent that of a letter among them whose send has failed */
+  resent(queueOffsets: readonly number[], firstUnsent: number | undefined): Promise<void>;
   /** The run has dealt with all letters below the offset. */
   passed(queueOffset: number): Promise<void>;
   finish?(): Promise<void>;
+}
+
+/** @param queueOffsets in ascending order */
+function spansOf(queueOffsets: readonly number[]): Span[] {
+  const spans: { from: number; to: number }[] = [];
+  for (const offset of queueOffsets) {
+    const last = spans.at(-1);
+    if (last?.to === offset) last.to += 1;
+    else spans.push({ from: offset, to: offset + 1 });
+  }
+  return spans;
 }
 
 /** The parts of a range at the places, in order; without places the whole range. */
@@ -25,7 +37,7 @@ export function spansAt({ queue, from, to }: QueueRange, places: readonly DeadLe
   if (places === undefined) return [{ from, to }];
   const here = places.filter(({ brokerName, queueId }) => brokerName === queue.brokerName && queueId === queue.queueId);
   const offsets = [...new Set(here.map(({ queueOffset }) => queueOffset))].filter((offset) => offset >= from && offset < to);
-  return offsets.sort((a, b) => a - b).map((offset) => ({ from: offset, to: offset + 1 }));
+  return spansOf(offsets.sort((a, b) => a - b));
 }
 
 /** Reads and changes the states of the letters. */
@@ -39,7 +51,7 @@ export function progressByStates(log: StateLog, { from, places }: RedriveSetting
     passedOverCount: from === 'progress' ? lengthOf(states.spansIn(letters, 'pending')) - lengthOf(states.unreadIn(letters)) : 0,
     states,
     beforeSend: () => log.assertWritable(),
-    resent: (queueOffset) => log.mark([{ from: queueOffset, to: queueOffset + 1, state: 'resent', stateAt }]),
+    resent: (queueOffsets) => log.mark(spansOf(queueOffsets).map((span) => ({ ...span, state: 'resent', stateAt }))),
     passed: (queueOffset) => (movesOffset ? log.pass(queueOffset) : Promise.resolve()),
     finish: () => log.finish(),
   };
@@ -53,7 +65,17 @@ export async function progressByOffset(
 ): Promise<RedriveProgress> {
   const { queue } = letters;
   const committed = from === 'first' ? undefined : await offsets.consumerOffset(progressGroup, queue);
-  const passed = (queueOffset: number) => offsets.commit(progressGroup, queue, queueOffset);
+  let reached = -1;
+  const passed = async (queueOffset: number) => {
+    if (queueOffset <= reached) return;
+    await offsets.commit(progressGroup, queue, queueOffset);
+    reached = queueOffset;
+  };
   const spans = spansAt({ ...letters, from: Math.max(letters.from, committed ?? 0) }, places);
-  return { queue, spans, passed, resent: (queueOffset) => passed(queueOffset + 1) };
+  return {
+    queue,
+    spans,
+    passed,
+    resent: (queueOffsets, firstUnsent = Infinity) => passed(Math.min(Math.max(...queueOffsets) + 1, firstUnsent)),
+  };
 }

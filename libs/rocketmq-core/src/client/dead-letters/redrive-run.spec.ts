@@ -134,6 +134,39 @@ describe('a run of a redrive', () => {
     expect(log).toHaveLength(2);
   });
 
+  /** Each send waits for its test. The flag of a letter is its offset. */
+  async function withHeldSends(keys: readonly string[]) {
+    const letters = keys.map((key, flag) => ({ ...dead(flag, { RETRY_TOPIC: 'T', __SHARDINGKEY: key }), flag }));
+    const world = await setUp(letters, { to: 'topic' });
+    const sends = new Map<number, ReturnType<typeof deferred<Stored>>>();
+    const { sender } = (world.run as unknown as { parts: { sender: { send: (payload: Payload) => Promise<Stored> } } }).parts;
+    sender.send = ({ flag }) => sends.set(flag, deferred<Stored>()).get(flag)!.promise;
+    const done = world.run.run();
+    const begun = () => world.clock.advance(1).then(() => [...sends.keys()]);
+    return { ...world, done, begun, answer: (flag: number) => sends.get(flag)?.resolve({} as Stored), sends };
+  }
+
+  it('sends 32 letters together, and stores that before it sends more', async () => {
+    const { begun, answer, passed, done } = await withHeldSends(Array.from({ length: 33 }, (_, at) => `key-${at}`));
+    const first = await begun();
+    expect([first.length, passed()]).toEqual([32, undefined]);
+    first.forEach(answer);
+    expect([(await begun()).length, passed()]).toEqual([33, 32]);
+    answer(32);
+    expect(await done).toMatchObject({ redriven: 33, ended: 'all' });
+  });
+
+  it('sends a letter only after the previous one with its key, and not at all if that fails', async () => {
+    const { begun, answer, sends, passed, done } = await withHeldSends(['a', 'b', 'a', 'b', 'c']);
+    expect(await begun()).toEqual([0, 1, 4]);
+    [0, 4].forEach(answer);
+    expect(await begun()).toEqual([0, 1, 4, 2]);
+    answer(2);
+    sends.get(1)?.reject(new Error('full'));
+    expect(await done).toMatchObject({ redriven: 3, ended: 'failed', error: new Error('full') });
+    expect([await begun(), passed()]).toEqual([[0, 1, 4, 2], 1]);
+  });
+
   it('has done nothing that it could not send, and says why', async () => {
     const { run, passed } = await setUp([dead(0), dead(1)]);
     const parts = (run as unknown as { parts: { sender: { send: () => Promise<Stored> } } }).parts;

@@ -5,12 +5,13 @@ import { InvalidInput } from '../errors.js';
 import type { Sender } from '../producer/sender.js';
 import type { QueueReader } from '../reading/queue-reader.js';
 import { storedMessage } from '../received-message.js';
-import { letterWithState } from './dead-letter.js';
+import { type DeadLetter, letterWithState } from './dead-letter.js';
 import { LetterCursor } from './letter-cursor.js';
 import { type RedriveLock, RENEW_MS } from './redrive-lock.js';
 import type { RedriveFate, RedriveResult, RedriveSettings } from './redrive-options.js';
 import type { RedriveProgress } from './redrive-progress.js';
 import { redrivenMessage } from './redriven-payload.js';
+import { RedriveWindow } from './redrive-window.js';
 import type { RetryRoute } from './retry-route.js';
 
 export interface RedriveRunParts {
@@ -35,8 +36,8 @@ const SECOND_MS = 1000;
 const CATCH_UP_MS = 20;
 
 /**
- * One run over the dead letters of a group. Sends each message and stores that before the next one, so that a crash repeats at most one message, with
- * the same `redrivenFrom`.
+ * One run over the dead letters of a group. It stores the outcome of each window before it begins the next, so a crash repeats at most one window,
+ * with the same `redrivenFrom`.
  *
  * The oldest letter of all brokers goes first, because a key has letters on several of them if it has moved or its broker was away.
  */
@@ -45,6 +46,9 @@ export class RedriveRun {
   /** The monotonic time at which `ratePerSecond` allows the next message. */
   private dueMs: number;
   private agedCount = 0;
+  /** Includes the letters whose sends are still running. */
+  private chosenCount = 0;
+  private window = new RedriveWindow();
 
   constructor(private readonly parts: RedriveRunParts) {
     this.dueMs = parts.clock.monotonic();
@@ -65,7 +69,7 @@ export class RedriveRun {
   }
 
   private get isLimitReached(): boolean {
-    return this.counts.redriven >= this.parts.settings.limit;
+    return this.chosenCount >= this.parts.settings.limit;
   }
 
   private ending(): RedriveResult['ended'] {
@@ -80,19 +84,23 @@ export class RedriveRun {
         await lock?.hold();
         return reader.read({ group, queue: progress.queue, queueOffset, countMax }, settings.signal);
       },
-      passed: (queueOffset) => (settings.dryRun ? Promise.resolve() : progress.passed(queueOffset)),
+      passed: (queueOffset) => this.window.pass(progress, queueOffset),
     });
   }
 
   private async redriveAll(cursors: readonly LetterCursor[]): Promise<void> {
     try {
       for (let next = await this.oldestOf(cursors); next !== undefined; next = await this.oldestOf(cursors)) {
+        if (this.window.isFull || this.window.failure !== undefined) await this.closeWindow();
+        if (this.aborted) break;
         await this.handle(next.message, next.cursor.progress);
         next.cursor.advance();
       }
-      for (const cursor of cursors) await cursor.savePosition();
+      for (const cursor of cursors) cursor.notePosition();
+      await this.closeWindow();
     } catch (error) {
       // The first error names the cause.
+      await this.closeWindow().catch(() => undefined);
       for (const { progress } of cursors) await progress.finish?.().catch(() => undefined);
       throw error;
     }
@@ -116,10 +124,28 @@ export class RedriveRun {
     const { settings } = this.parts;
     const letter = letterWithState(settings.group, storedMessage(message, progress.queue), progress.states);
     if (letter === undefined) return;
-    const fate = (await settings.isChosen(letter)) ? await this.redrive(message, progress) : 'left';
-    this.counts[fate] += 1;
-    if (fate === 'redriven' && !settings.dryRun) await progress.resent(message.queueOffset);
-    await settings.onEach?.(letter, fate);
+    if (await settings.isChosen(letter)) await this.redrive(letter, message, progress);
+    else this.window.add({ letter, fate: 'left', isAged: false });
+  }
+
+  /** @throws the error of a send, after the outcome of the others has been stored */
+  private async closeWindow(): Promise<void> {
+    const { settings, lock } = this.parts;
+    const { window } = this;
+    this.window = new RedriveWindow();
+    const handled = await window.settled();
+    for (const { fate, isAged } of handled) {
+      this.counts[fate] += 1;
+      if (isAged) this.agedCount += 1;
+    }
+    try {
+      await lock?.hold();
+      if (!settings.dryRun) await window.save();
+    } catch (error) {
+      throw window.failure?.error ?? error;
+    }
+    for (const { letter, fate } of handled) await settings.onEach?.(letter, fate);
+    if (window.failure !== undefined) throw window.failure.error;
   }
 
   /** The run ends instead of passing the letter, because later letters with its key would overtake it. @throws InvalidInput */
@@ -134,20 +160,20 @@ export class RedriveRun {
     );
   }
 
-  private async redrive(message: MessageExt, progress: RedriveProgress): Promise<RedriveFate> {
+  private async redrive(letter: DeadLetter, message: MessageExt, progress: RedriveProgress): Promise<void> {
     const { queue } = progress;
     const { settings, routes, sender, sendTimeoutMs } = this.parts;
     const redriven = await redrivenMessage(message, settings.group, queue, routes.get(queue.brokerName));
-    if (redriven === undefined) return 'unroutable';
-    const isAged = this.checkAge(message);
-    if (!settings.dryRun) {
-      await this.pace();
-      await progress.beforeSend?.();
-      // Without the signal: an aborted send would leave it unknown whether the message was stored.
-      await sender.send(redriven.payload, redriven.target, { timeoutMs: sendTimeoutMs, needsConfirmation: true });
-    }
-    if (isAged) this.agedCount += 1;
-    return 'redriven';
+    if (redriven === undefined) return this.window.add({ letter, fate: 'unroutable', isAged: false });
+    const handled = { letter, fate: 'redriven', isAged: this.checkAge(message) } as const;
+    this.chosenCount += 1;
+    if (settings.dryRun) return this.window.add(handled);
+    await this.pace();
+    await progress.beforeSend?.();
+    const { payload, target, orderKey } = redriven;
+    // Without the signal: an aborted send would leave it unknown whether the message was stored.
+    const send = () => sender.send(payload, target, { timeoutMs: sendTimeoutMs, needsConfirmation: true });
+    this.window.add(handled, { progress, queueOffset: message.queueOffset, size: payload.body.length, orderKey, send });
   }
 
   /** Waits until `ratePerSecond` allows the next message. @throws OperationFailed `aborted` */
@@ -158,6 +184,7 @@ export class RedriveRun {
     if (ratePerSecond === undefined) return;
     const dueMs = Math.max(this.dueMs, clock.monotonic() - CATCH_UP_MS);
     this.dueMs = dueMs + SECOND_MS / ratePerSecond;
+    if (dueMs - clock.monotonic() > CATCH_UP_MS) await this.closeWindow();
     for (let leftMs = dueMs - clock.monotonic(); leftMs > 0; leftMs = dueMs - clock.monotonic()) {
       await sleep(clock, Math.min(leftMs, RENEW_MS), signal);
       await lock?.hold();

@@ -36,6 +36,8 @@ const historyProperties: readonly string[] = [
 export interface RedrivenMessage {
   readonly payload: Payload;
   readonly target: Target;
+  /** Messages with the same value must be sent in their order. */
+  readonly orderKey: string | undefined;
 }
 
 /**
@@ -67,6 +69,7 @@ export async function redrivenMessage(
       maxReconsumeTimes: retry === undefined ? undefined : RECONSUME_TIMES,
     },
     target: retry?.target ?? orderedTarget(message),
+    orderKey: shardingKeyOf(message.properties) ?? message.properties.get(DEAD_LETTER_ORIGIN_QUEUE),
   };
 }
 
