@@ -104,13 +104,14 @@ describe('the login of the console at Apache 5.5.1', () => {
       await rm(localOffsetStoreDir, { recursive: true });
     });
 
-    it('previews a reset without force as the broker carries it out, and resets a single queue', async () => {
+    it('skips nothing without force, although the broker ignores that field, and resets a single queue', async () => {
       const [address = ''] = await team.topics.brokersOf(topic);
       expect(await team.cluster.brokerConfig(address).catch(isNoPermission)).toBe(true);
       const { items, failures } = await team.offsets.previewReset('team-billing', topic, { force: false });
-      expect({ items, failures }).toMatchObject({ items: [{ current: 0, target: 1 }], failures: [] });
+      expect({ items, failures }).toMatchObject({ items: [{ current: 0, target: 0 }], failures: [] });
       const { queue } = items[0]!;
-      expect(await team.offsets.reset('team-billing', topic, { force: false })).toEqual([[queue, 1]]);
+      expect(await team.offsets.reset('team-billing', topic, { force: false })).toEqual([[queue, 0]]);
+      expect(await team.offsets.reset('team-billing', topic)).toEqual([[queue, 1]]);
       expect(await team.offsets.reset('team-billing', topic, { queue, offset: 0 })).toEqual([[queue, 0]]);
     });
 

@@ -3,7 +3,7 @@ import { retryTopic } from 'rocketmq-core/internal/protocol';
 import type { AuditOptions, AuditReport } from './audit/audit-report.js';
 import { auditGroup } from './audit/group-audit.js';
 import type { RocketMQConnection } from '../connection/rocketmq.connection.js';
-import type { ListenerEndpoint } from '../listener/listener-endpoint.js';
+import { hasListener, type ListenerEndpoint } from '../listener/listener-endpoint.js';
 import type { SettingSources } from '../listener/resolve-listener.js';
 import type { ConsumerOrchestrator } from './consumer.orchestrator.js';
 import type { GroupRunner, GroupState, ListenerOutage, ListenerProblem } from './group-runner.js';
@@ -199,12 +199,15 @@ export class RocketMQListenerRegistry {
    * @throws InvalidInput; OperationFailed with reason `refused` for a listener or a cluster that cannot be audited
    */
   async audit(name: string, options: AuditOptions): Promise<AuditReport> {
-    return auditGroup(this.connection, this.find(name).runner, name, options);
+    const { runner } = this.find(name);
+    const report = await auditGroup(this.connection, runner, name, options);
+    const excluded = this.orchestrator.excluded.flatMap(({ settings }) => (settings.group === runner.group ? settings.id : []));
+    return { ...report, unaudited: [...report.unaudited, ...excluded] };
   }
 
   private find(name: string): Found {
     for (const runner of this.orchestrator.groups) {
-      const endpoint = runner.endpoints.find(({ settings }) => settings.id === name || settings.group === name);
+      const endpoint = runner.endpoints.find((one) => one.settings.group === name || hasListener(one, name));
       if (endpoint !== undefined) return { endpoint, runner };
     }
     throw this.notFound(name);

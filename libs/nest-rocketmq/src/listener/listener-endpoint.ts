@@ -79,3 +79,7 @@ export interface ListenerEndpoint {
     redelivery?: RedeliveryRule,
   ) => Promise<readonly ConsumeResult[]>;
 }
+
+/** Whether the id is that of the endpoint, or of one of the handlers that share it. */
+export const hasListener = (endpoint: ListenerEndpoint, id: string): boolean =>
+  (endpoint.handlers ?? [endpoint]).some(({ settings }) => settings.id === id);

@@ -1,6 +1,6 @@
 // The cases that depend on the broker, for ours and for Apache's. Its delay levels must be `1s 1s 1s 1h`.
 import { eventually } from 'rocketmq-core/internal/testing';
-import { Reject, Retry, RocketMQDeadLetters } from '../../src/index.js';
+import { type AuditReport, Reject, Retry, RocketMQDeadLetters } from '../../src/index.js';
 import { signal } from '../listening.js';
 import { type Billing, expectLossesFound, idsOf, type ListenerOptions, missingIn, type Order } from './billing.js';
 
@@ -79,6 +79,29 @@ function failuresSuite(open: OpenBilling, loadBalancing: (typeof BALANCINGS)[num
     expect((await audited('the copies', { dead: 1, handled: 0 })).missing).toEqual([]);
     await billing.registry.resume(billing.group);
     expect(missingIn(await audited('the resent letters', { handled: 1, dead: 1, missingCount: 1 }))).toEqual(['swallowed']);
+  });
+
+  it('follows dead letters that are resent to their topic, until they die again or are passed without effect', async () => {
+    const billing = await open({ loadBalancing });
+    const letters = billing.app.get(RocketMQDeadLetters);
+    const untilLetters = (count: number) =>
+      eventually(async () => (await letters.list({ groups: [billing.group] }))[0]?.messages === count);
+    await billing.deploy({ handler: () => Reject('no card') });
+    await billing.send(['dying', 'swallowed']);
+    await untilLetters(2);
+    const ended = signal();
+    const handler = async ({ id }: Order) => {
+      await ended.fired;
+      return id === 'dying' ? Reject('still no card') : Promise.reject(new RangeError('known'));
+    };
+    await billing.deploy({ handler, retry: { ackOn: [RangeError] } });
+    await letters.redrive(billing.group, { from: 'pending', to: 'topic' });
+    const audited = (isDone: (report: AuditReport) => boolean) => eventually('the copies', () => billing.audit(), isDone);
+    expect(await audited(({ checked }) => checked === 4)).toMatchObject({ complete: true, dead: 0, missing: [] });
+    ended.fire();
+    await untilLetters(3);
+    const report = await audited(({ waiting, retrying }) => waiting + retrying === 0);
+    expect([report.complete, report.dead, missingIn(report)]).toEqual([true, 2, ['swallowed', 'swallowed']]);
   });
 }
 

@@ -1,8 +1,11 @@
 import type { ClientInstance, ResetOptions } from '../../src/client/index.js';
 import { eventually } from '../../testing/eventually.js';
 
-/** A topic with two queues of four messages, of which the last two of each are stored at `to` or later. The group has consumed only queue 0. */
-export async function laggingGroup(client: ClientInstance, name: string) {
+/**
+ * A topic with two queues of four messages, of which the last two of each are stored at `to` or later. The group has consumed only queue 0.
+ * @param gapMs a broker of 4.x finds the message that is nearest to a time, so the earlier messages must lie further from it than the later ones
+ */
+export async function laggingGroup(client: ClientInstance, name: string, gapMs = 0) {
   const { topics, groups, offsets } = client.admin();
   await topics.createOrUpdate({ topic: name, readQueueNums: 2, writeQueueNums: 2 });
   await groups.createOrUpdate({ groupName: name });
@@ -15,9 +18,8 @@ export async function laggingGroup(client: ClientInstance, name: string) {
     for (const queue of [...queues, ...queues]) await producer.send({ topic: name, body: 'x' }, { queue });
   };
   await sendToEach();
-  // A broker of 4.x finds the message that is nearest to a time, so the later messages follow it more closely than the earlier ones.
   const sentMs = Date.now();
-  await eventually(() => Date.now() > sentMs + 300);
+  await eventually(() => Date.now() > sentMs + gapMs);
   const to = Date.now();
   await sendToEach();
   await eventually(async () => (await offsets.max(queues[1])) === 4);
@@ -28,10 +30,10 @@ export async function laggingGroup(client: ClientInstance, name: string) {
 }
 
 /** The directions of a reset, which every kind of broker must keep. */
-export function resetDirectionSuite(clientOf: () => ClientInstance, prefix: string): void {
+export function resetDirectionSuite(clientOf: () => ClientInstance, prefix: string, gapMs = 0): void {
   it('refuses a reset that would repeat and skip messages, and changes nothing', async () => {
     const [name, { offsets }] = [`${prefix}-mixed`, clientOf().admin()];
-    const { to, positions } = await laggingGroup(clientOf(), name);
+    const { to, positions } = await laggingGroup(clientOf(), name, gapMs);
     expect(await offsets.previewReset(name, name, { to })).toMatchObject({ repeated: 2, skipped: 1, needsDirection: true });
     const refusal = {
       name: 'InvalidInput',
@@ -49,7 +51,7 @@ export function resetDirectionSuite(clientOf: () => ClientInstance, prefix: stri
     ['unforced', { force: false }, [2, 1], { repeated: 2, skipped: 0 }],
   ])('moves the queues as a %s reset has previewed', async (title, options, expected, counts) => {
     const [name, { offsets }] = [`${prefix}-${title}`, clientOf().admin()];
-    const { to, positions } = await laggingGroup(clientOf(), name);
+    const { to, positions } = await laggingGroup(clientOf(), name, gapMs);
     const items = expected.map((target) => ({ target }));
     expect(await offsets.previewReset(name, name, { to, ...options })).toMatchObject({ ...counts, items, needsDirection: false });
     const rows = await offsets.reset(name, name, { to, ...options });
@@ -58,7 +60,7 @@ export function resetDirectionSuite(clientOf: () => ClientInstance, prefix: stri
 
   it('needs no direction for a reset that only repeats, or only skips', async () => {
     const [name, { offsets }] = [`${prefix}-one-way`, clientOf().admin()];
-    const { to, queues, positions } = await laggingGroup(clientOf(), name);
+    const { to, queues, positions } = await laggingGroup(clientOf(), name, gapMs);
     await offsets.commit(name, queues[1], 2);
     await offsets.reset(name, name, { to });
     expect(await positions()).toEqual([2, 2]);

@@ -159,7 +159,9 @@ function offsetChecks(check: Check): void {
     await expect(offsets.previewReset('slow', 'lagging', { queue: queues[0]!, offset: 9 })).rejects.toMatchObject({ field: 'offset' });
     const to = (await messages.browse('lagging')).items[5]!.storeTimestamp;
     const { items } = await offsets.previewReset('slow', 'lagging', { to });
-    expect(new Set(await offsets.reset('slow', 'lagging', { to }))).toEqual(new Set(items.map(({ queue, target }) => [queue, target])));
+    expect(new Set(await offsets.reset('slow', 'lagging', { to, direction: 'both' }))).toEqual(
+      new Set(items.map(({ queue, target }) => [queue, target])),
+    );
   });
 }
 

@@ -135,7 +135,7 @@ async function reset({ plan, fleet, shop, world, pause }: Stage): Promise<void> 
   const succeeded = fleet.ledgers[0]?.beginReset(toMs);
   fleet.disturb();
   try {
-    const offsets = await shop.client.admin().offsets.reset(GROUP, TOPIC, { to: timestampOf(world, toMs) });
+    const offsets = await shop.client.admin().offsets.reset(GROUP, TOPIC, { to: timestampOf(world, toMs), direction: 'both' });
     world.note(`RESET to ${JSON.stringify(offsets)}`);
     succeeded?.();
   } catch (error) {

@@ -18,7 +18,7 @@ export interface MissingMessage {
   readonly keys: readonly string[];
   readonly topic: string;
   readonly tag: string | undefined;
-  /** When the broker stored the message. A reset to this time delivers it again. */
+  /** When the broker stored the message. A backward reset to this time delivers it again. */
   readonly storedAt: Date;
   /** The id of the listener that should have handled it. */
   readonly listener: string;
@@ -30,8 +30,10 @@ export type AuditLimit = 'retention' | 'key-lifetime' | 'group-start';
 /** The result of an audit. Each checked message is in exactly one of the counts that follow `checked`. */
 export interface AuditReport {
   readonly group: string;
-  /** The ids of the audited listeners. Listeners without `@Idempotent` are not among them. */
+  /** The ids of the audited listeners. */
   readonly listeners: readonly string[];
+  /** The ids of the group's other listeners, such as those without `@Idempotent`. The report says nothing about their messages. */
+  readonly unaudited: readonly string[];
   /** The start of the period that the audit has covered. It is later than the requested time if `limitedBy` is set. */
   readonly since: Date;
   readonly until: Date;

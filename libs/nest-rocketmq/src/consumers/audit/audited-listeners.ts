@@ -4,7 +4,7 @@ import type { GroupPlan } from '../group-coordinator.js';
 import { type GroupRunner, isLetterOfOtherTopic } from '../group-runner.js';
 import type { Endpoint } from '../../delivery/endpoint.js';
 import type { KeyAudit } from '../../idempotency/idempotent-call.js';
-import type { ListenerEndpoint } from '../../listener/listener-endpoint.js';
+import { hasListener, type ListenerEndpoint } from '../../listener/listener-endpoint.js';
 
 /** An idempotent listener whose keys can be read. */
 export interface AuditedListener extends KeyAudit {
@@ -19,6 +19,8 @@ const refusal = (subject: string, reason: string) => new OperationFailed('refuse
 export class AuditedListeners {
   /** Those that the audit is about. */
   readonly chosen: AuditedListener[] = [];
+  /** The ids of the group's other listeners. */
+  readonly leftOut: string[] = [];
   private readonly byEndpoint = new Map<ListenerEndpoint, AuditedListener>();
   /** The runner gets another plan when a listener is added or removed, and that one would hide messages from a running audit. */
   private readonly plan: GroupPlan;
@@ -31,7 +33,7 @@ export class AuditedListeners {
   ) {
     this.plan = runner.plan;
     for (const endpoint of runner.endpoints)
-      for (const handler of endpoint.handlers ?? [endpoint]) this.add(handler, name === runner.group || name === endpoint.settings.id);
+      for (const handler of endpoint.handlers ?? [endpoint]) this.add(handler, name === runner.group || hasListener(endpoint, name));
     if (this.chosen.length === 0) throw refusal(name, 'only a listener with @Idempotent records which messages have taken effect');
   }
 
@@ -42,10 +44,16 @@ export class AuditedListeners {
     return (endpoint.handlersOf?.(message) ?? [endpoint]).flatMap((handler) => this.byEndpoint.get(handler) ?? []);
   }
 
+  /** Whether a listener of the topic stores message ids as its keys. */
+  storeIdsOf(topic: string): boolean {
+    return [...this.byEndpoint.values()].some(({ topics, hasKeyFunction }) => !hasKeyFunction && topics.includes(topic));
+  }
+
   private add(endpoint: ListenerEndpoint, isChosen: boolean): void {
     const { id, topics, broadcasting } = endpoint.settings;
     if (broadcasting === true) throw refusal(id, 'it is a broadcasting listener, whose offsets the brokers do not know');
     const audit = (endpoint as Partial<Endpoint>).keyAudit?.();
+    if (!isChosen || audit === undefined) this.leftOut.push(id);
     if (audit?.readKeys !== undefined) {
       const listener = { ...audit, id, readKeys: audit.readKeys, topics: topics.map((topic) => this.connection.withoutNamespace(topic)) };
       this.byEndpoint.set(endpoint, listener);

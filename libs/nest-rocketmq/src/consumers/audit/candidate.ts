@@ -1,9 +1,11 @@
 // The objects of this file are instances of classes, and copy only strings and numbers from a message. They outlive a read of the database, and V8
 // would answer that by allocating a literal directly in the old generation, where the garbage of a long audit doubles the peak of the heap.
 import type { MessageQueue, ReceivedMessage } from 'rocketmq-core/client';
+import { DecodeError } from '../../common/errors.js';
 import { contentOf } from '../../idempotency/fingerprint.js';
 import type { IdempotencyEntry } from '../../idempotency/idempotency-store.js';
 import { isPromise } from 'rocketmq-core/internal/base';
+import { causeText } from '../../supervision/driver-errors.js';
 import type { AuditedListener } from './audited-listeners.js';
 
 /** The key that a listener has stored if it has handled a message. */
@@ -33,8 +35,8 @@ export class Candidate {
   readonly queueOffset: number;
   readonly storeTimestamp: number;
   expected: readonly ExpectedKey[] = [];
-  /** Why a key could not be made. */
-  failure: { readonly listener: string; readonly error: unknown } | undefined;
+  /** Why a key could not be made. The error itself is not kept, because it may refer to the body. */
+  failure: { readonly listener: string; readonly cause: string; readonly isUndecodable: boolean } | undefined;
   /** Separated by spaces, as the broker stores them. */
   private readonly keysText: string;
 
@@ -55,7 +57,7 @@ export class Candidate {
         const entry = isPromise(made) ? await made : made;
         if (entry !== undefined) candidate.expected = candidate.expected.concat(new ExpectedKey(listener, entry));
       } catch (error) {
-        candidate.failure = { listener: listener.id, error };
+        candidate.failure = { listener: listener.id, cause: causeText(error), isUndecodable: error instanceof DecodeError };
       }
     }
     return candidate;
@@ -67,6 +69,11 @@ export class Candidate {
 
   get isExempt(): boolean {
     return this.expected.length === 0 && this.failure === undefined;
+  }
+
+  /** Whether a listener has stored the id of the message. */
+  get isHandledById(): boolean {
+    return this.expected.some(({ listener, isStored }) => isStored && !listener.hasKeyFunction);
   }
 
   get isHandled(): boolean {

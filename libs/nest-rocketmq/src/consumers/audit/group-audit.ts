@@ -92,7 +92,7 @@ export async function auditGroup(
   runner.auditFindings.update(found, { complete, untilMs, listeners: ids, topics: audits });
   const shortest = audits.reduce((latest, audit) => (audit.sinceMs > latest.sinceMs ? audit : latest));
   const period = { since: new Date(Math.min(shortest.sinceMs, untilMs)), until: new Date(untilMs), limitedBy: shortest.limitedBy };
-  return { group, listeners: ids, ...period, complete, failures, ...counts, missing };
+  return { group, listeners: ids, unaudited: listeners.leftOut, ...period, complete, failures, ...counts, missing };
 }
 
 async function performAll(audits: readonly TopicAudit[], { snapshot }: AuditRun, runner: GroupRunner): Promise<void> {

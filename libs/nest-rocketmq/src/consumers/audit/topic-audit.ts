@@ -1,7 +1,6 @@
 // The offsets are read before the keys. A listener commits its key before its offset passes the message, so a passed message without a key has
 // either failed or had no effect. The brokers then tell which of these are still on their way, or are dead letters.
 import type { AdminClient, Clock, StorePeriod } from 'rocketmq-core/client';
-import { DecodeError } from '../../common/errors.js';
 import type { ConsumeFrom } from '../../listener/listener-options.js';
 import { causeText } from '../../supervision/driver-errors.js';
 import type { AuditLimit, AuditReport, MissingMessage } from './audit-report.js';
@@ -35,7 +34,7 @@ export interface GroupStart {
 
 /** A prepared statement has a limited number of parameters, and a message can have two keys. */
 const MESSAGES_PER_READ = 250;
-/** Each search for the fates of this many messages reads the retries and dead letters again. */
+/** Each search for the fates of this many messages reads the group's retries and dead letters again. */
 const SUSPECTS_MAX = 20_000;
 /** Allows for the clocks of the broker and of the database. */
 const EXPIRY_MARGIN_MS = 60_000;
@@ -102,31 +101,36 @@ export class TopicAudit {
    * @returns 0 if the group's start excludes no message of the period
    */
   private async groupStartMs({ consumeFrom = 'first', subscribedAtMs = Infinity }: GroupStart): Promise<number> {
-    const { snapshot, clock } = this.run;
+    const { clock } = this.run;
     if (consumeFrom === 'first') return 0;
     const latestMs = Math.min(subscribedAtMs, consumeFrom === 'last' ? Infinity : consumeFrom.timestamp.getTime(), clock.now() + 1);
-    if (latestMs <= this.sinceMs || (consumeFrom === 'last' && (await snapshot.startsAtFirstMessage(this.topic)))) return 0;
-    return this.firstHandledMs(latestMs);
+    return latestMs <= this.sinceMs ? 0 : this.firstHandledMs(latestMs);
   }
 
-  /** A key of any listener proves that the group had started. For a group that is older than the period, the first read finds one. */
+  /** For a group that is older than the period, the first read finds the proof. */
   private async firstHandledMs(latestMs: number): Promise<number> {
-    const { snapshot } = this.run;
+    const { snapshot, listeners } = this.run;
     const isSkipped = (one: Candidate) => !one.isHandled && snapshot.isPassed(one) && one.storeTimestamp >= this.sinceMs;
+    const begin = listeners.storeIdsOf(this.topic) ? Math.max(0, this.keysSinceMs) : this.sinceMs;
     let [startMs, firstSkippedMs] = [latestMs, Infinity];
     for (const queue of snapshot.queuesOf(this.topic)) {
-      const period = { begin: Math.max(0, this.keysSinceMs), end: startMs - 1 };
-      for await (const candidates of this.withKeys(this.candidates(queue, period, () => true))) {
+      for await (const candidates of this.withKeys(this.candidates(queue, { begin, end: startMs - 1 }, () => true))) {
         this.run.proceed();
         firstSkippedMs = Math.min(firstSkippedMs, candidates.find(isSkipped)?.storeTimestamp ?? Infinity);
-        const handled = candidates.find(({ isHandled }) => isHandled);
-        if (handled === undefined) continue;
-        startMs = handled.storeTimestamp;
+        const proof = await this.firstProofIn(candidates);
+        if (proof === undefined) continue;
+        startMs = proof.storeTimestamp;
         break;
       }
       if (startMs <= this.sinceMs) return 0;
     }
     return firstSkippedMs < startMs ? startMs : 0;
+  }
+
+  /** A stored key proves that the group had started only if no later message can have stored it, which rules out every business key. */
+  private async firstProofIn(candidates: readonly Candidate[]): Promise<Candidate | undefined> {
+    for (const candidate of candidates) if (candidate.isHandledById && !(await this.run.snapshot.hasLaterCopy(candidate))) return candidate;
+    return undefined;
   }
 
   private async judgeSuspects(): Promise<void> {
@@ -146,11 +150,8 @@ export class TopicAudit {
       const fate = fates.get(messageId);
       const absent = expected.find((key) => !key.isStored && !mayHaveExpired(key, storeTimestamp));
       // A body that its listener cannot decode becomes a dead letter, which is all that there is to know about it.
-      if (failure !== undefined && (fate === undefined || !(failure.error instanceof DecodeError)))
-        this.run.addFailure(
-          failure.listener,
-          `${failure.listener} failed to make the key of message ${messageId}: ${causeText(failure.error)}`,
-        );
+      if (failure !== undefined && (fate === undefined || !failure.isUndecodable))
+        this.run.addFailure(failure.listener, `${failure.listener} failed to make the key of message ${messageId}: ${failure.cause}`);
       if (fate !== undefined) counts[fate] += 1;
       else if (absent === undefined && failure === undefined) counts.handled += 1;
       else if (absent === undefined || !isComplete) counts.undecided += 1;

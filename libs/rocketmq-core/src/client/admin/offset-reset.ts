@@ -115,7 +115,7 @@ export class OffsetReset {
       await unlessRefusedWith(ResponseCode.NO_PERMISSION, this.assertResetsOneQueue(group, address, limits));
     if (direction === 'backward' && (await this.storesResets(address, limits))) return this.rewindAt(address, request, plan);
     if (isPartial) return mapConcurrently(plan, (one) => this.moveQueue(address, request, one, one.skipped > 0));
-    return this.send(address, request, direction !== 'backward', plan[0]?.timestamp);
+    return this.send(address, request, direction !== 'backward', plan);
   }
 
   /** Names the offset of each queue, because Apache's brokers of 5.x and our earlier ones ignore `isForce`. */
@@ -130,19 +130,18 @@ export class OffsetReset {
   }
 
   private async moveQueue(address: string, request: ResetRequest, plan: QueuePlan, isNeeded: boolean): Promise<Offsets[number]> {
-    const { queue, target, minOffset, keepsLeases, timestamp } = plan;
+    const { queue, target, minOffset, keepsLeases } = plan;
     if (!isNeeded) return [queue, plan.current];
     const offset = keepsLeases ? undefined : Math.max(target, minOffset);
-    const rows = await this.send(address, { ...request, queue, offset }, request.direction !== 'backward', timestamp);
+    const rows = await this.send(address, { ...request, queue, offset }, request.direction !== 'backward', [plan]);
     return rows.find(([{ queueId }]) => queueId === queue.queueId) ?? [queue, target];
   }
 
-  /** @param searchedMs the time for which this broker finds the first message of the requested time */
-  private async send(address: string, request: ResetRequest, isForce: boolean, searchedMs: number | undefined): Promise<Offsets> {
+  private async send(address: string, request: ResetRequest, isForce: boolean, plan: readonly QueuePlan[]): Promise<Offsets> {
     const { group, topic, queue, offset, limits } = request;
-    const timestamp = searchedMs ?? request.timestamp ?? LAST;
+    const timestamp = plan[0]?.timestamp ?? request.timestamp ?? LAST;
     const header = { group, topic, timestamp, isForce, queueId: queue?.queueId ?? -1, ...(offset !== undefined && { offset }) };
-    return (await this.askFor(address, header, limits)) ?? this.commitFor(address, request, isForce);
+    return (await this.askFor(address, header, limits)) ?? this.commitFor(address, request, isForce, plan);
   }
 
   /** Copies the offsets of one group to another, in one topic, or in all topics in which the source has ever committed. */
@@ -235,13 +234,13 @@ export class OffsetReset {
       : this.call.targetScope({ brokerName: queue.brokerName }, limits);
   }
 
-  private async commitFor(address: string, request: ResetRequest, force: boolean): Promise<Offsets> {
+  private async commitFor(address: string, request: ResetRequest, force: boolean, plan: readonly QueuePlan[]): Promise<Offsets> {
     const { group, topic, timestamp = LAST, queue, offset, limits } = request;
     const queues = queue === undefined ? await this.topics.queuesAt(topic, address, limits) : [queue];
     const rows: (readonly [MessageQueue, number])[] = [];
     for (const one of queues) {
       const byTime = () => (timestamp === LAST ? this.offsets.max(one, limits) : this.store.offsetAt(address, one, timestamp, limits));
-      const newOffset = offset ?? (await byTime());
+      const newOffset = offset ?? plan.find((planned) => planned.queue.queueId === one.queueId)?.wanted ?? (await byTime());
       const offsetMax = force ? Infinity : ((await this.offsets.consumerOffset(group, one, limits)) ?? 0);
       if (newOffset <= offsetMax) await this.offsets.commit(group, one, newOffset, limits);
       rows.push([one, Math.min(newOffset, offsetMax)]);

@@ -136,15 +136,10 @@ export class StoreReader {
 
   /** @returns 0 when the group has not committed */
   async committed(address: string, queue: MessageQueue, group: string, limits: AdminCallLimits): Promise<number> {
-    return (await this.position(address, queue, group, limits)) ?? 0;
+    return (await this.progress(address, queue, group, limits)).offset ?? 0;
   }
 
-  /** For a group that has not committed, a broker returns 0 while the first message of the queue is in its memory, and later nothing. */
-  async position(address: string, queue: MessageQueue, group: string, limits: AdminCallLimits): Promise<number | undefined> {
-    return (await this.progress(address, queue, group, limits)).offset;
-  }
-
-  /** As `position`. Our brokers add the end of the popped messages while some of them are unfinished. */
+  /** The committed offset of a group. Our brokers add the end of the popped messages while some of them are unfinished. */
   async progress(
     address: string,
     queue: MessageQueue,

@@ -1,6 +1,7 @@
-import { isOperationFailed, OperationFailed } from '../../../base/index.js';
+import { isOperationFailed, MIB, OperationFailed } from '../../../base/index.js';
 import {
   dlqTopic,
+  type MessageExt,
   type MessageQueue,
   popRetryTopics,
   ResponseCode,
@@ -9,6 +10,7 @@ import {
   TIMER_TOPIC,
   topicProblem,
 } from '../../../protocol/index.js';
+import { nextTurn } from '../../../runtime/index.js';
 import { MemberSubscriptions } from '../../consumer/members/member-subscriptions.js';
 import { subscribe } from '../../consumer/subscription-table.js';
 import { isCallRefused, isNoPermission } from '../../errors.js';
@@ -18,15 +20,14 @@ import type { MessageSelector } from '../../message-selector.js';
 import type { ReceivedMessage } from '../../message-types.js';
 import type { StorePeriod } from '../../reading/message-criteria.js';
 import { storedMessage } from '../../received-message.js';
-import { TOOLS_GROUP } from '../../reserved-names.js';
 import type { AdminCall, AdminCallLimits } from '../admin-call.js';
 import type { ScopedBroker } from '../broker-scope.js';
-import { brokerFailure } from '../cluster-result.js';
+import { brokerFailure, unlessCallRefused } from '../cluster-result.js';
 import type { ClusterAdmin } from '../cluster.js';
 import type { GroupAdmin } from '../groups.js';
 import { gapEndOf } from '../reset-gap.js';
 import type { StoreReader, TopicQueue } from '../store-reader.js';
-import { type Fate, fatesOf, type PassedMessage } from './message-fates.js';
+import { type Fate, fatesOf, type PassedMessage, sharedScans } from './message-fates.js';
 
 export interface SnapshotParts {
   readonly call: AdminCall;
@@ -41,6 +42,9 @@ export interface SnapshotOptions extends AdminCallLimits {
   /** Whether the group shares single messages, without an order. */
   readonly pops: boolean;
 }
+
+/** How much of a page is decompressed at once. A response of a few megabytes can expand to gigabytes. */
+const EXPANDED_BYTES_MAX = 4 * MIB;
 
 interface BrokerQueue extends TopicQueue {
   readonly broker: ScopedBroker;
@@ -63,6 +67,7 @@ export class GroupSnapshot {
   private readonly leaseLogs = new Map<ScopedBroker, TopicQueue[]>();
   private readonly selection: MemberSubscriptions;
   private readonly limits: AdminCallLimits;
+  private readonly scans: ReturnType<typeof sharedScans>;
   /** Whether every place is known in which a copy of a failed message can be. */
   private knowsCopies = true;
 
@@ -73,6 +78,7 @@ export class GroupSnapshot {
     const subscriptions = [...options.subscriptions].map(([topic, selector]) => subscriptionData(subscribe(topic, selector, 0)));
     this.selection = new MemberSubscriptions(subscriptions);
     this.limits = options.signal === undefined ? {} : { signal: options.signal };
+    this.scans = sharedScans(parts.store, parts.call.nameInCluster(options.group), this.limits);
   }
 
   /** @throws OperationFailed `refused` behind a proxy */
@@ -111,7 +117,7 @@ export class GroupSnapshot {
     return queueOffset < (this.offsets.get(queueKey(queue)) ?? 0);
   }
 
-  /** Returns the messages of a period to which the group subscribes, the oldest first, in the pages in which the broker sends them. */
+  /** Returns the messages of a period to which the group subscribes, the oldest first. Each page arrives in a new turn of the event loop. */
   async *read(stored: BrokerQueue, period: StorePeriod): AsyncIterable<readonly ReceivedMessage[]> {
     const { store } = this.parts;
     const { broker, queue } = stored;
@@ -119,10 +125,9 @@ export class GroupSnapshot {
     if (this.silent.has(broker.address) || end < begin) return;
     try {
       const range = await store.rangeInPeriod(broker.address, stored, { ...period, ...this.limits });
-      for await (const page of store.pages(range, this.limits))
-        yield page
-          .filter((record) => record.storeTimestamp >= begin && record.storeTimestamp <= end && this.selection.selects(record))
-          .map((record) => storedMessage(record, queue));
+      const isWanted = (record: MessageExt) =>
+        record.storeTimestamp >= begin && record.storeTimestamp <= end && this.selection.selects(record);
+      for await (const page of store.pages(range, this.limits)) yield* this.expand(page.filter(isWanted), queue);
     } catch (error) {
       this.fail(broker, `the topic ${queue.topic}`, error);
     }
@@ -143,16 +148,15 @@ export class GroupSnapshot {
     return retainedMs;
   }
 
-  /** Whether a new group that starts at the last offset would still get all messages of the topic. Every earlier group has then got them too. */
-  async startsAtFirstMessage(topic: string): Promise<boolean> {
-    for (const { broker, queue } of this.queuesOf(topic)) {
-      let isFirst = false as boolean;
+  /** Whether the topic has a later message with the same id, such as a resent dead letter. Without an index, none is found. */
+  async hasLaterCopy({ messageId, queue: { topic }, storeTimestamp }: PassedMessage): Promise<boolean> {
+    let isFound = false as boolean;
+    for (const broker of new Set(this.queuesOf(topic).map((queue) => queue.broker)))
       await this.attempt(broker, `the topic ${topic}`, async () => {
-        isFirst = (await this.parts.store.position(broker.address, queue, TOOLS_GROUP, this.limits)) === 0;
+        const copies = await this.parts.store.withId(broker.address, topic, messageId, this.limits).catch(unlessCallRefused);
+        isFound ||= copies?.some((copy) => copy.storeTimestamp > storeTimestamp) === true;
       });
-      if (!isFirst) return false;
-    }
-    return true;
+    return isFound;
   }
 
   /**
@@ -167,6 +171,7 @@ export class GroupSnapshot {
       group,
       pops,
       limits: this.limits,
+      scans: this.scans,
       isPassed: (copy) => this.isPassed(copy),
       atEachBroker: async (subject, read) => {
         for (const [broker, retryTopics] of this.retryTopics) {
@@ -176,6 +181,20 @@ export class GroupSnapshot {
       },
     });
     return { fates, isComplete };
+  }
+
+  private async *expand(records: readonly MessageExt[], queue: MessageQueue): AsyncIterable<readonly ReceivedMessage[]> {
+    let [messages, bytes] = [[] as ReceivedMessage[], 0];
+    for (const record of records) {
+      const message = storedMessage(record, queue);
+      messages.push(message);
+      bytes += message.body.length;
+      if (bytes < EXPANDED_BYTES_MAX) continue;
+      yield messages;
+      [messages, bytes] = [[], 0];
+      await nextTurn(this.parts.call.clock);
+    }
+    yield messages;
   }
 
   private async readOffsets({ address }: ScopedBroker, topic: string): Promise<void> {

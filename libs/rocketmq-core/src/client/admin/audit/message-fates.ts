@@ -1,6 +1,7 @@
 // A group's offset passes a failed message only after a broker has stored a copy: in a delay topic, a retry topic or the dead-letter topic. The
 // copies stay stored, so one rule gives the state at the moment of a snapshot, however the message has moved since: a copy counts, unless the group
-// had already passed the retry that came from it.
+// had already passed the retry that came from it. A dead letter's retry is its resent copy, which can also be in the original topic.
+import { OperationFailed } from '../../../base/index.js';
 import {
   decodeReviveRecord,
   dlqTopic,
@@ -20,7 +21,9 @@ import { messageIdOf, propertyIn } from '../../received-message.js';
 import { REDRIVEN_FROM } from '../../reserved-names.js';
 import type { AdminCall, AdminCallLimits } from '../admin-call.js';
 import type { BrokerAddress } from '../cluster-result.js';
-import type { StoreReader, TopicQueue } from '../store-reader.js';
+import { unindexedNotice } from '../notices.js';
+import type { QueueRange, StoreReader, TopicQueue } from '../store-reader.js';
+import { SparseScan } from './sparse-scan.js';
 
 /** `waiting` is a popped message that Apache's broker has delivered, and that is not acknowledged. */
 export type Fate = 'retrying' | 'dead' | 'waiting';
@@ -39,12 +42,50 @@ interface FateSource {
   readonly group: string;
   readonly pops: boolean;
   readonly limits: AdminCallLimits;
+  readonly scans: SharedScans;
   isPassed(copy: Pick<PassedMessage, 'queue' | 'queueOffset'>): boolean;
   atEachBroker(subject: string, read: (site: Site) => Promise<void>): Promise<void>;
 }
 
+/** A dead letter with all of its records, since the broker may have copied it forward. */
+interface Letter {
+  readonly site: Site;
+  readonly places: string[];
+  readonly physicalOffset: number;
+  readonly storeTimestamp: number;
+  /** Set if the letter came from a resent copy of an earlier one. */
+  readonly redrivenFrom: string | undefined;
+}
+
+type SharedScans = Readonly<Record<'delayed' | 'leases' | 'resent', SparseScan>>;
+
+const isLeaseRecord = (record: MessageExt): boolean =>
+  (propertyIn(record, PropertyName.REAL_TOPIC) ?? record.topic).startsWith(REVIVE_TOPIC_PREFIX);
+
+const leaseRecordOf = (record: MessageExt): ReviveRecord | undefined =>
+  isLeaseRecord(record) ? decodeReviveRecord(propertyIn(record, PropertyName.TAGS), record.body) : undefined;
+
+const isDelayedCopy = (record: MessageExt, owner: string): boolean =>
+  [retryTopic(owner), dlqTopic(owner)].includes(propertyIn(record, PropertyName.REAL_TOPIC) ?? '');
+
+/** The scans of the topics that consist mostly of other records than a group's copies. All searches of an audit share them. */
+export function sharedScans(store: StoreReader, owner: string, limits: AdminCallLimits): SharedScans {
+  return {
+    delayed: new SparseScan(store, limits, (record) => isDelayedCopy(record, owner)),
+    leases: new SparseScan(store, limits, (record) => leaseRecordOf(record)?.key.startsWith(`${owner} `) === true),
+    resent: new SparseScan(store, limits, (record) => propertyIn(record, REDRIVEN_FROM) !== undefined),
+  };
+}
+
 /** A copy can be stored by another broker than its message, whose clock may be behind. */
 const CLOCK_DIFFERENCE_MS = 5 * 60_000;
+
+function beginOf(records: readonly { readonly storeTimestamp: number }[]): number {
+  const firstMs = records.reduce((first, { storeTimestamp }) => Math.min(first, storeTimestamp), Number.MAX_SAFE_INTEGER);
+  return Math.max(0, firstMs - CLOCK_DIFFERENCE_MS);
+}
+
+const letterPlaceIn = (redrivenFrom: string): string => redrivenFrom.slice(redrivenFrom.indexOf('@') + 1);
 
 /** Returns the fates by message id. A message without one has been consumed or skipped. */
 export async function fatesOf(messages: readonly PassedMessage[], source: FateSource): Promise<ReadonlyMap<string, Fate>> {
@@ -52,6 +93,8 @@ export async function fatesOf(messages: readonly PassedMessage[], source: FateSo
   const { group } = source;
   await source.atEachBroker(`the retries of ${group}`, (site) => search.readRetries(site));
   await source.atEachBroker(`the dead letters of ${group}`, (site) => search.readDeadLetters(site));
+  await source.atEachBroker(`the resent dead letters of ${group}`, (site) => search.readResent(site));
+  search.settleLetters();
   await source.atEachBroker(`the delayed retries of ${group}`, (site) => search.readDelayed(site));
   await source.atEachBroker(`the messages that ${group} has in flight`, (site) => search.readLeases(site));
   return search.fates;
@@ -67,6 +110,9 @@ class FateSearch {
   private readonly lastRetries = new Map<string, number>();
   /** The places of the dead letters whose resent copy the group had passed. */
   private readonly resent = new Set<string>();
+  /** By message id. */
+  private readonly letters = new Map<string, Letter[]>();
+  private readonly topics = new Set<string>();
   private readonly begin: number;
 
   constructor(
@@ -75,10 +121,10 @@ class FateSearch {
   ) {
     for (const { messageId, queue, queueOffset } of messages) {
       this.open.add(messageId);
+      this.topics.add(queue.topic);
       if (source.pops) this.places.set(this.placeOf(queue, queueOffset), messageId);
     }
-    const firstMs = messages.reduce((first, { storeTimestamp }) => Math.min(first, storeTimestamp), Number.MAX_SAFE_INTEGER);
-    this.begin = Math.max(0, firstMs - CLOCK_DIFFERENCE_MS);
+    this.begin = beginOf(messages);
   }
 
   async readRetries(site: Site): Promise<void> {
@@ -92,48 +138,81 @@ class FateSearch {
         const id = this.idOf(copy);
         if (id === undefined || !isOwn(copy)) return;
         if (!this.source.isPassed({ queue, queueOffset: copy.queueOffset })) return this.settle(id, 'retrying');
-        const key = `${site.brokerName} ${id}`;
-        this.lastRetries.set(key, Math.max(copy.physicalOffset, this.lastRetries.get(key) ?? 0));
+        this.notePassed(site, id, copy);
         if (pops) this.places.set(this.placeOf(queue, copy.queueOffset), id);
         const letter = propertyIn(copy, REDRIVEN_FROM);
-        if (letter !== undefined) this.resent.add(letter.slice(letter.indexOf('@') + 1));
+        if (letter !== undefined) this.resent.add(letterPlaceIn(letter));
       });
     }
   }
 
   async readDeadLetters(site: Site): Promise<void> {
-    // By the first record of each letter. The broker may have copied it forward, and only its last copy can have been resent.
-    const unresent = new Map<number, string>();
-    await this.scan(site, dlqTopic(this.source.group), (letter, { brokerName, queueId }) => {
-      const id = this.idOf(letter);
+    await this.scan(site, dlqTopic(this.source.group), (record, { brokerName, queueId }) => {
+      const id = this.idOf(record);
       if (id === undefined) return;
-      const first = firstRecordOf(letter).physicalOffset;
-      if (this.resent.has(`${brokerName}:${queueId}:${letter.queueOffset}`)) unresent.delete(first);
-      else unresent.set(first, id);
+      const { physicalOffset, storeTimestamp } = firstRecordOf(record);
+      const place = `${brokerName}:${queueId}:${record.queueOffset}`;
+      const letters = this.letters.get(id) ?? [];
+      const known = letters.find((letter) => letter.site.brokerName === brokerName && letter.physicalOffset === physicalOffset);
+      if (known !== undefined) return void known.places.push(place);
+      const letter = { site, places: [place], physicalOffset, storeTimestamp, redrivenFrom: propertyIn(record, REDRIVEN_FROM) };
+      this.letters.set(id, [...letters, letter]);
     });
-    for (const id of unresent.values()) this.settle(id, 'dead');
+  }
+
+  /** Finds the letters that were resent to their topic. The group also receives a copy that was made from the letter of another group. */
+  async readResent(site: Site): Promise<void> {
+    const { call, group, pops, scans } = this.source;
+    const unresent = [...this.letters.values()].flat().filter((letter) => !this.isResent(letter));
+    if (unresent.length === 0) return;
+    const ownPrefix = `${dlqTopic(call.nameInCluster(group))}@`;
+    const visit = (copy: MessageExt, queue: MessageQueue) => {
+      const [id, from = ''] = [this.idOf(copy), propertyIn(copy, REDRIVEN_FROM)];
+      if (id === undefined) return;
+      const isOwn = from.startsWith(ownPrefix) || from.startsWith(`${dlqTopic(group)}@`);
+      const isBefore = (letter: Letter) =>
+        (isOwn && letter.places.includes(letterPlaceIn(from))) ||
+        (letter.storeTimestamp < copy.storeTimestamp && letter.redrivenFrom !== from);
+      const earlier = this.letters.get(id)?.filter(isBefore) ?? [];
+      if (earlier.length > 0 && !this.source.isPassed({ queue, queueOffset: copy.queueOffset })) return this.settle(id, 'retrying');
+      for (const place of earlier.flatMap(({ places }) => places)) this.resent.add(place);
+      if (pops) this.places.set(this.placeOf(queue, copy.queueOffset), id);
+    };
+    for (const topic of this.topics) await this.scan(site, topic, visit, { shared: scans.resent, begin: beginOf(unresent) });
+  }
+
+  settleLetters(): void {
+    for (const [id, letters] of this.letters)
+      for (const letter of letters) {
+        if (this.isResent(letter)) this.notePassed(letter.site, id, letter);
+        else this.settle(id, 'dead');
+      }
   }
 
   async readDelayed(site: Site): Promise<void> {
-    const { call, store, group, limits } = this.source;
-    const destinations = [retryTopic(group), dlqTopic(group)].map((topic) => call.nameInCluster(topic));
+    const { call, store, group, limits, scans } = this.source;
     const visit = (copy: MessageExt) => {
-      const id = destinations.includes(propertyIn(copy, PropertyName.REAL_TOPIC) ?? '') ? this.idOf(copy) : undefined;
+      const id = this.idOf(copy);
       if (id !== undefined && this.isLatest(site, id, copy)) this.settle(id, 'retrying');
     };
     for (const topic of [SCHEDULE_TOPIC, TIMER_TOPIC])
-      await this.scan(site, topic, visit).catch(async (error: unknown) => {
+      await this.scan(site, topic, visit, { shared: scans.delayed }).catch(async (error: unknown) => {
         if (!isNoPermission(error)) throw error;
         // These topics have the messages of all users. Our broker lets a user without the permission look up the retries of its own groups.
-        for (const id of this.open) (await store.withId(site.address, topic, id, limits)).forEach(visit);
+        const unindexed = unindexedNotice(site.address).message;
+        for (const id of this.open) {
+          const { records, notices } = await store.copies(site.address, topic, id, limits);
+          if (notices.some(({ message }) => message === unindexed))
+            throw new OperationFailed('refused', `${unindexed}: turn the index on, or grant Sub and Get on the topic ${topic}`);
+          records.filter((record) => isDelayedCopy(record, call.nameInCluster(group))).forEach(visit);
+        }
       });
   }
 
   async readLeases(site: Site): Promise<void> {
     const [leases, acknowledged] = [new Map<string, string>(), new Set<string>()];
     const visit = (record: MessageExt, queue: MessageQueue) => {
-      if (!(propertyIn(record, PropertyName.REAL_TOPIC) ?? queue.topic).startsWith(REVIVE_TOPIC_PREFIX)) return;
-      const entry = decodeReviveRecord(propertyIn(record, PropertyName.TAGS), record.body);
+      const entry = leaseRecordOf(record);
       if (entry === undefined) return;
       const log = site.leaseLogs.find((one) => one.queue.topic === queue.topic && one.queue.queueId === queue.queueId);
       for (const [lease, id] of this.leasesIn(site, entry)) {
@@ -142,14 +221,14 @@ class FateSearch {
         if (entry.kind === 'ack' && record.queueOffset < (log?.maxOffset ?? 0)) acknowledged.add(lease);
       }
     };
-    for (const topic of new Set(site.leaseLogs.map(({ queue }) => queue.topic))) await this.scan(site, topic, visit);
+    for (const topic of new Set(site.leaseLogs.map(({ queue }) => queue.topic)))
+      await this.scan(site, topic, visit, { shared: this.source.scans.leases });
     for (const [lease, id] of leases) if (!acknowledged.has(lease)) this.settle(id, 'waiting');
   }
 
   /** Returns the deliveries of the wanted messages to which a record refers, each with its message id. */
   private leasesIn({ brokerName }: Site, { key, queueOffsets }: ReviveRecord): (readonly [lease: string, id: string])[] {
-    const [owner, topic = '', queueId] = key.split(' ');
-    if (owner !== this.source.call.nameInCluster(this.source.group)) return [];
+    const [, topic = '', queueId] = key.split(' ');
     return queueOffsets.flatMap((queueOffset) => {
       const id = this.places.get(this.placeOf({ topic, brokerName, queueId: Number(queueId) }, queueOffset));
       return id === undefined ? [] : [[`${key} ${queueOffset}`, id] as const];
@@ -157,14 +236,35 @@ class FateSearch {
   }
 
   /** Visits what a broker has stored in a topic since the first of the messages, until every fate is known. */
-  private async scan({ address }: Site, topic: string, visit: (record: MessageExt, queue: MessageQueue) => void): Promise<void> {
+  private async scan(
+    { address }: Site,
+    topic: string,
+    visit: (record: MessageExt, queue: MessageQueue) => void,
+    { shared, begin = this.begin }: { readonly shared?: SparseScan; readonly begin?: number } = {},
+  ): Promise<void> {
     const { store, limits } = this.source;
     for (const stored of this.open.size === 0 ? [] : await store.queues(address, topic, limits)) {
-      for await (const page of store.pages(await store.rangeInPeriod(address, stored, { ...limits, begin: this.begin }), limits)) {
-        for (const record of page) visit(record, stored.queue);
-        if (this.open.size === 0) return;
-      }
+      if (this.open.size === 0) return;
+      const range = await store.rangeInPeriod(address, stored, { ...limits, begin });
+      const visitHere = (record: MessageExt) => visit(record, stored.queue);
+      await (shared?.scan(range, visitHere) ?? this.scanWhileOpen(range, visitHere));
     }
+  }
+
+  private async scanWhileOpen(range: QueueRange, visit: (record: MessageExt) => void): Promise<void> {
+    for await (const page of this.source.store.pages(range, this.source.limits)) {
+      for (const record of page) visit(record);
+      if (this.open.size === 0) return;
+    }
+  }
+
+  private isResent({ places }: Letter): boolean {
+    return places.some((place) => this.resent.has(place));
+  }
+
+  private notePassed({ brokerName }: Site, id: string, { physicalOffset }: Pick<MessageExt, 'physicalOffset'>): void {
+    const key = `${brokerName} ${id}`;
+    this.lastRetries.set(key, Math.max(physicalOffset, this.lastRetries.get(key) ?? 0));
   }
 
   /** A message without UNIQ_KEY is known by its offset id, which its copies have in ORIGIN_MESSAGE_ID. */
