@@ -18,7 +18,10 @@ function filesOf(project) {
 // The output of a deleted source must not stay. The pages in `web` are built apart.
 for (const dist of projects().map((project) => join(project, 'dist')))
   for (const name of namesIn(dist)) if (name !== 'web') rmSync(join(dist, name), { recursive: true });
-const samplePage = ['page', 'language'].map((name) => [`apps/sample-order/web/${name}.ts`, `apps/sample-order/dist/web/${name}.js`]);
+const samplePage = ['page', 'audits', 'deliveries', 'elements', 'language'].map((name) => [
+  `apps/sample-order/web/${name}.ts`,
+  `apps/sample-order/dist/web/${name}.js`,
+]);
 const files = [...projects().flatMap(filesOf), ...samplePage];
 await Promise.all(files.map(([source, target]) => compile(source, target)));
 // The sample looks for its migrations beside its `src`, which is compiled to `dist/src` here.

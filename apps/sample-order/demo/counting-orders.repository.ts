@@ -2,12 +2,12 @@ import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { desc, eq, sql } from 'drizzle-orm';
 import { integer, pgTable, text } from 'drizzle-orm/pg-core';
 import { orders } from '../src/database/schema.js';
-import type { Order, OrderStatus } from '../src/orders/order.js';
+import { SHIPMENT, type Order, type OrderStatus } from '../src/orders/order.js';
 import { OrdersRepository } from '../src/orders/orders.repository.js';
 
 const counters = pgTable('orders', { id: text('id').primaryKey(), confirmations: integer('confirmations').notNull() });
 
-/** Counts how often each order was confirmed, so that the page can show that a duplicate changes nothing. */
+/** Counts how often each order was confirmed, so that the page can show that a duplicate changes nothing. It also reveals a pending refund. */
 @Injectable()
 export class CountingOrdersRepository extends OrdersRepository implements OnModuleInit {
   /** The migrations belong to the service, which has no such column. An existing database of the demo already has it. */
@@ -21,10 +21,11 @@ export class CountingOrdersRepository extends OrdersRepository implements OnModu
     return rows.map(({ id }) => id);
   }
 
-  override async findById(id: string): Promise<(Order & { confirmations: number }) | undefined> {
+  override async findById(id: string): Promise<(Order & { confirmations: number; isRefunding: boolean }) | undefined> {
     const order = await super.findById(id);
     const [counter] = await this.database.queries.select().from(counters).where(eq(counters.id, id));
-    return order && counter && { ...order, ...counter };
+    const isRefunding = order?.status === 'PAID' && ![undefined, SHIPMENT].includes(await this.claimantOf(id));
+    return order && counter && { ...order, ...counter, isRefunding };
   }
 
   override async changeStatus(id: string, from: OrderStatus[], to: OrderStatus): Promise<boolean> {

@@ -1,9 +1,10 @@
-/** How one call of a listener ended. The service sends these events to its page. */
-export interface DeliveryEvent {
-  readonly timeMs: number;
+/** How one call of a listener ended. */
+export interface ListenerCall {
   readonly orderId: string;
   /** A transaction listener has neither a group nor an attempt. */
   readonly group?: string;
+  /** The id of the request to the payment provider, for a transaction listener. */
+  readonly requestId?: string;
   /** `Class.method`. */
   readonly listener: string;
   /** 1 for the first delivery. */
@@ -11,4 +12,10 @@ export interface DeliveryEvent {
   readonly result: 'consumed' | 'duplicate' | 'retry' | 'dead letter' | 'commit' | 'rollback' | 'unknown';
   /** The message of the error that the listener threw. */
   readonly error?: string;
+}
+
+/** A call as the page receives it. */
+export interface DeliveryEvent extends ListenerCall {
+  readonly id: string;
+  readonly timeMs: number;
 }

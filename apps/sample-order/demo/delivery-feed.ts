@@ -1,38 +1,38 @@
-import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { RocketMQConnection, type DeliveryReport } from 'nest-rocketmq';
-import { ReplaySubject, type Observable } from 'rxjs';
+import { randomUUID } from 'node:crypto';
 import { RefundTransactionListener } from '../src/refunds/refund.transaction-listener.js';
-import type { DeliveryEvent } from './delivery-event.js';
+import type { DeliveryEvent, ListenerCall } from './delivery-event.js';
 import { UnreliableRefunds } from './unreliable-refunds.js';
 
-const REPLAYED_EVENTS = 100;
+const KEPT_EVENTS = 100;
+
+const callOf = ({ context, end, fate, error }: DeliveryReport): ListenerCall => ({
+  orderId: context.getKeys()[0] ?? '',
+  group: context.getGroup(),
+  listener: context.getListener(),
+  attempt: context.getAttempt(),
+  // `@Idempotent` reports a duplicate as `Ack`, which no listener of this service returns.
+  result: end === 'returned Ack' ? 'duplicate' : fate,
+  error: error?.message,
+});
 
 /** Observes the listeners of this process through the hook that metrics use, so the listeners contain no code for the page. */
 @Injectable()
-export class DeliveryFeed implements OnModuleDestroy {
-  private readonly subject = new ReplaySubject<DeliveryEvent>(REPLAYED_EVENTS);
-  /** The latest events, then each new one. */
-  readonly events: Observable<DeliveryEvent> = this.subject.asObservable();
+export class DeliveryFeed {
+  private readonly events: DeliveryEvent[] = [];
 
   constructor(connection: RocketMQConnection, @Inject(RefundTransactionListener) refunds: UnreliableRefunds) {
-    refunds.events.subscribe(this.subject);
-    connection.observers.add({ ended: (report) => this.publish(report) });
+    refunds.events.subscribe((call) => this.add(call));
+    connection.observers.add({ ended: (report) => this.add(callOf(report)) });
   }
 
-  onModuleDestroy(): void {
-    this.subject.complete();
+  /** The events that follow the one with this id, or all that are kept if it is not among them. */
+  after(id: string | undefined): readonly DeliveryEvent[] {
+    return this.events.slice(this.events.findIndex((event) => event.id === id) + 1);
   }
 
-  private publish({ context, end, fate, error }: DeliveryReport): void {
-    this.subject.next({
-      timeMs: Date.now(),
-      orderId: context.getKeys()[0] ?? '',
-      group: context.getGroup(),
-      listener: context.getListener(),
-      attempt: context.getAttempt(),
-      // `@Idempotent` reports a duplicate as `Ack`, which no listener of this service returns.
-      result: end === 'returned Ack' ? 'duplicate' : fate,
-      error: error?.message,
-    });
+  private add(call: ListenerCall): void {
+    if (this.events.push({ ...call, id: randomUUID(), timeMs: Date.now() }) > KEPT_EVENTS) this.events.shift();
   }
 }

@@ -11,7 +11,7 @@ const schema = settingsSchema.extend({
   BROKER_PORT: port.default(10911),
   /** For the 5.x SDKs. Default: 8081, if it is free. */
   GRPC_PORT: port.optional(),
-  /** `redis://…`. Without it this process remembers in its memory which orders have earned their points. */
+  /** `redis://…`. Without it this process remembers in its memory which customers it has notified. */
   REDIS_URL: z.url({ protocol: /^rediss?$/ }).optional(),
 });
 

@@ -4,10 +4,12 @@ import { RocketMQConnection } from 'nest-rocketmq';
 import type { Server } from 'node:http';
 import { RocketMQConsoleModule } from 'rocketmq-console/nest';
 import { AuditModule } from '../src/audit/audit.module.js';
+import { AuditController } from './audit.controller.js';
 import { DeliveryFeed } from './delivery-feed.js';
 import { readDemoSettings } from './demo-settings.js';
 import { DemoController } from './demo.controller.js';
 import { isLoopback, LocalGuard } from './local.guard.js';
+import { LostRefundsController } from './lost-refunds.controller.js';
 import { PageController } from './page.controller.js';
 
 const CLOSE_GRACE_MS = 2000;
@@ -37,11 +39,15 @@ const consoleModule = RocketMQConsoleModule.forRootAsync({
 });
 
 /** A page that shows the deliveries, and the console. */
-@Module({ imports: [consoleModule, AuditModule], controllers: [PageController, DemoController], providers: [DeliveryFeed] })
+@Module({
+  imports: [consoleModule, AuditModule],
+  controllers: [PageController, AuditController, DemoController, LostRefundsController],
+  providers: [DeliveryFeed],
+})
 export class DemoModule implements BeforeApplicationShutdown {
   constructor(private readonly http: HttpAdapterHost) {}
 
-  /** Browsers open spare connections and reconnect event streams, and the HTTP server would wait for both. */
+  /** Browsers open spare connections and keep using others, and the HTTP server would wait for both. */
   beforeApplicationShutdown(): void {
     const server = this.http.httpAdapter.getHttpServer() as Server;
     const timer = setTimeout(() => server.closeAllConnections(), CLOSE_GRACE_MS).unref();

@@ -4,9 +4,6 @@ import { Idempotent, RocketMQListener } from 'nest-rocketmq';
 import { CONFIRMATION_GROUP } from '../src/orders/order-confirmation.listener.js';
 import { topics, type OrderPlaced, type OrderReference } from '../src/orders/order-messages.js';
 import { OrdersService } from '../src/orders/orders.service.js';
-import { POINTS_PER_ITEM } from '../src/points/points.listener.js';
-import { PointsService } from '../src/points/points.service.js';
-import { weakKey } from './weak-points.listener.js';
 
 /** An existing data folder may have this topic, with new orders as transactional messages, and with their reminders. Nothing sends to it. */
 export const FORMER_TOPIC = 'orders';
@@ -16,10 +13,7 @@ const placed = { topic: FORMER_TOPIC, selector: { tag: 'placed' }, codec: topics
 /** Handles the messages that are left in that topic. The groups and keys are the same, so nothing is handled twice. */
 @Injectable()
 export class FormerOrdersListener {
-  constructor(
-    private readonly orders: OrdersService,
-    private readonly points: PointsService,
-  ) {}
+  constructor(private readonly orders: OrdersService) {}
 
   @Idempotent({ scope: '', key: ({ orderId }: OrderPlaced) => orderId })
   @RocketMQListener({ ...placed, group: CONFIRMATION_GROUP })
@@ -27,12 +21,7 @@ export class FormerOrdersListener {
     await this.orders.confirm(orderId);
   }
 
-  @Idempotent({ ...weakKey, scope: '' })
-  @RocketMQListener({ ...placed, group: 'order-points' })
-  async award(@Payload() { customer, quantity }: OrderPlaced): Promise<void> {
-    await this.points.add(customer, quantity * POINTS_PER_ITEM);
-  }
-
+  @Idempotent({ scope: 'payment-due', key: ({ orderId }: OrderReference) => orderId })
   @RocketMQListener({ topic: FORMER_TOPIC, selector: { tag: 'payment-due' }, codec: topics.paymentDue.codec, group: CONFIRMATION_GROUP })
   async cancelUnpaid(@Payload() { orderId }: OrderReference): Promise<void> {
     await this.orders.cancelUnpaid(orderId);

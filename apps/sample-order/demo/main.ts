@@ -23,7 +23,8 @@ function startMessage(settings: DemoSettings, url: string, embedded: EmbeddedRoc
     '',
     ...cluster,
     `orders       ${url}/orders, ${database}`,
-    `points       ${url}/points?customer=ada, keys in ${settings.REDIS_URL === undefined ? 'memory' : 'Redis'}`,
+    `points       ${url}/points?customer=ada`,
+    `notices      in the log, keys in ${settings.REDIS_URL === undefined ? 'memory' : 'Redis'}`,
     ...demoAddresses(process.env, url),
     '',
     'Place an order:',
@@ -41,6 +42,9 @@ async function main(): Promise<void> {
   const embedded = settings.NAMESRV_ADDR === undefined ? app.get(EmbeddedRocketMQ, { strict: false }) : undefined;
   console.log(startMessage(settings, await app.getUrl(), embedded));
 }
+
+// A closed terminal makes every write fail, which must not end the process before its shutdown.
+for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
 
 await main().catch((error: unknown) => {
   // Nest has already logged the address.

@@ -1,8 +1,10 @@
-import { Controller, Get, Header, Inject, Post, Sse, UseGuards } from '@nestjs/common';
+import { Controller, Get, Header, Inject, Param, Query, UseGuards } from '@nestjs/common';
 import { readFile } from 'node:fs/promises';
-import { map } from 'rxjs';
+import { z } from 'zod';
 import { AuditService } from '../src/audit/audit.service.js';
 import { OrdersRepository } from '../src/orders/orders.repository.js';
+import { ZodPipe } from '../src/orders/zod.pipe.js';
+import { settings, type Settings } from '../src/settings.js';
 import { CountingOrdersRepository } from './counting-orders.repository.js';
 import { DeliveryFeed } from './delivery-feed.js';
 import { LocalGuard } from './local.guard.js';
@@ -12,6 +14,7 @@ const root = new URL(import.meta.url.endsWith('.ts') ? '..' : '../..', import.me
 const packageFile = (path: string) => readFile(new URL(path, root), 'utf8');
 
 const LISTED_ORDERS = 10;
+const scriptName = z.enum(['page', 'audits', 'deliveries', 'elements', 'language']);
 
 @Controller()
 @UseGuards(LocalGuard)
@@ -20,6 +23,7 @@ export class PageController {
     private readonly feed: DeliveryFeed,
     private readonly audits: AuditService,
     @Inject(OrdersRepository) private readonly orders: CountingOrdersRepository,
+    @Inject(settings.KEY) private readonly config: Settings,
   ) {}
 
   @Get('demo/orders')
@@ -27,19 +31,11 @@ export class PageController {
     return this.orders.latestIds(LISTED_ORDERS);
   }
 
-  @Get('demo/audit')
-  latestAudit() {
-    return this.audits.latest;
-  }
-
-  @Post('demo/audit')
-  audit() {
-    return this.audits.run();
-  }
-
-  @Sse('demo/events')
-  events() {
-    return this.feed.events.pipe(map((data) => ({ data })));
+  /** The page polls this route. An event stream would take one of the six connections that all tabs of a browser share. */
+  @Get('demo/news')
+  @Header('Cache-Control', 'no-store')
+  news(@Query('after') eventId?: string) {
+    return { events: this.feed.after(eventId), audits: this.audits.latest, paymentTimeoutS: this.config.PAYMENT_TIMEOUT_S };
   }
 
   @Get()
@@ -54,15 +50,9 @@ export class PageController {
     return packageFile('web/page.css');
   }
 
-  @Get('demo/page.js')
+  @Get('demo/:name.js')
   @Header('Content-Type', 'text/javascript')
-  script() {
-    return packageFile('dist/web/page.js');
-  }
-
-  @Get('demo/language.js')
-  @Header('Content-Type', 'text/javascript')
-  language() {
-    return packageFile('dist/web/language.js');
+  script(@Param('name', new ZodPipe(scriptName)) name: string) {
+    return packageFile(`dist/web/${name}.js`);
   }
 }

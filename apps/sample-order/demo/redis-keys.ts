@@ -2,7 +2,7 @@ import { Logger, type OnApplicationShutdown } from '@nestjs/common';
 import { Redis } from 'ioredis';
 import { RedisIdempotencyStore } from 'nest-rocketmq/idempotency-redis';
 
-/** A RedisIdempotencyStore that owns its connection. While Redis is down, deliveries wait for it: points arrive late. */
+/** A RedisIdempotencyStore that owns its connection. While Redis is down, deliveries wait for it: notices arrive late. */
 export class RedisKeys extends RedisIdempotencyStore implements OnApplicationShutdown {
   private constructor(private readonly redis: Redis) {
     super({ client: redis });

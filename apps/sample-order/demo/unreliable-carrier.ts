@@ -10,14 +10,21 @@ export type CarrierFault = z.infer<typeof carrierFault>;
 export class UnreliableCarrier extends Carrier {
   private readonly faults = new Map<string, CarrierFault>();
 
-  failOnce(orderId: string, fault: CarrierFault): void {
+  /** Makes the shipment fail that follows `pay`, unless the payment itself fails. */
+  async failAfter(orderId: string, fault: CarrierFault, pay: () => Promise<void>): Promise<void> {
     this.faults.set(orderId, fault);
+    try {
+      await pay();
+    } catch (error) {
+      this.faults.delete(orderId);
+      throw error;
+    }
   }
 
-  override async ship(orderId: string): Promise<'accepted' | 'refused'> {
+  override async ship(orderId: string, signal: AbortSignal): Promise<'accepted' | 'refused'> {
     const fault = this.faults.get(orderId);
     this.faults.delete(orderId);
     if (fault === 'down') throw new Error('the carrier is down');
-    return fault === 'refusing' ? 'refused' : super.ship(orderId);
+    return fault === 'refusing' ? 'refused' : super.ship(orderId, signal);
   }
 }

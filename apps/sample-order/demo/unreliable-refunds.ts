@@ -4,7 +4,7 @@ import { Subject } from 'rxjs';
 import { z } from 'zod';
 import type { OrderReference } from '../src/orders/order-messages.js';
 import { RefundTransactionListener } from '../src/refunds/refund.transaction-listener.js';
-import type { DeliveryEvent } from './delivery-event.js';
+import type { ListenerCall } from './delivery-event.js';
 
 export const refundFault = z.enum(['lost-request', 'lost-result']);
 export type RefundFault = z.infer<typeof refundFault>;
@@ -12,26 +12,30 @@ export type RefundFault = z.infer<typeof refundFault>;
 /** Loses the request to the payment provider, or its result, when the page asks for that. It also reports each call to the page. */
 @Injectable()
 export class UnreliableRefunds extends RefundTransactionListener {
-  readonly events = new Subject<DeliveryEvent>();
+  readonly events = new Subject<ListenerCall>();
   private readonly faults = new Map<string, RefundFault>();
 
-  failOnce(orderId: string, fault: RefundFault): void {
+  failDuring<T>(orderId: string, fault: RefundFault, refund: () => Promise<T>): Promise<T> {
     this.faults.set(orderId, fault);
+    return refund().finally(() => this.faults.delete(orderId));
   }
 
   override async executeLocalTransaction(message: TransactionMessage<OrderReference>): Promise<TransactionState> {
     const fault = this.faults.get(message.payload.orderId);
-    this.faults.delete(message.payload.orderId);
     const state = fault === 'lost-request' ? 'unknown' : await super.executeLocalTransaction(message);
-    return this.report('executeLocalTransaction', message.payload, fault === 'lost-result' ? 'unknown' : state);
+    return this.report('executeLocalTransaction', message, fault === 'lost-result' ? 'unknown' : state);
   }
 
   override async checkLocalTransaction(message: TransactionMessage<OrderReference>): Promise<TransactionState> {
-    return this.report('checkLocalTransaction', message.payload, await super.checkLocalTransaction(message));
+    return this.report('checkLocalTransaction', message, await super.checkLocalTransaction(message));
   }
 
-  private report(method: string, { orderId }: OrderReference, result: TransactionState): TransactionState {
-    this.events.next({ timeMs: Date.now(), orderId, listener: `RefundTransactionListener.${method}`, result });
+  private report(
+    method: string,
+    { transactionId, payload }: TransactionMessage<OrderReference>,
+    result: TransactionState,
+  ): TransactionState {
+    this.events.next({ orderId: payload.orderId, requestId: transactionId, listener: `RefundTransactionListener.${method}`, result });
     return result;
   }
 }

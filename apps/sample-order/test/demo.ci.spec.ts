@@ -11,7 +11,7 @@ import { freePort } from './free-port.js';
 import { nextDelivery } from './order-service.js';
 import { startShop, withSettings, type Shop } from './shop.js';
 
-const paths = ['/', '/demo/events', '/console/', '/console/api/topics'];
+const paths = ['/', '/demo/news', '/console/', '/console/api/topics'];
 
 describe('the demonstration page and the console', () => {
   let service: Shop;
@@ -66,15 +66,15 @@ describe('the demonstration page and the console', () => {
   ])('refuse a request with %s: %s, which the orders accept', async (name, value) => {
     for (const path of paths) await http().get(path).set(name, value).expect(403);
     await http().post('/demo/orders/none/duplicate').set(name, value).expect(403);
-    await http().get('/orders/none/history').set(name, value).expect(200);
+    await http().get('/points?customer=ada').set(name, value).expect(200);
   });
 
   it('refuse an unknown order and an unknown fault', async () => {
     await http().post('/demo/orders/none/duplicate').expect(404);
-    await http().post('/demo/orders/none/carrier/down').expect(404);
-    await http().post('/demo/orders/none/carrier/late').expect(400);
-    await http().post('/demo/orders/none/provider/lost-result').expect(404);
-    await http().post('/demo/orders/none/provider/late').expect(400);
+    await http().post('/demo/orders/none/pay/down').expect(404);
+    await http().post('/demo/orders/none/pay/late').expect(400);
+    await http().post('/demo/orders/none/refund/lost-result').expect(404);
+    await http().post('/demo/orders/none/refund/late').expect(400);
   });
 
   it.each([
@@ -87,29 +87,31 @@ describe('the demonstration page and the console', () => {
     expect(hasDemo(env)).toBe(expected);
   });
 
-  it('award points once for a duplicate, with a key outside the database', async () => {
+  it('notify the customer once for a duplicate, with a key outside the database', async () => {
     const order = { customer: 'linus', sku: 'book', quantity: 2 };
-    const [, { id }] = await Promise.all([nextDelivery(service, 'order-points'), service.app.get(OrdersService).place(order, 'twice')]);
-    await Promise.all([nextDelivery(service, 'order-points'), http().post(`/demo/orders/${id}/duplicate`).expect(204)]);
-    await http().get('/points?customer=linus').expect(200, { customer: 'linus', balance: 20 });
+    const [, { id }] = await Promise.all([nextDelivery(service, 'order-notices'), service.app.get(OrdersService).place(order, 'twice')]);
+    const [{ end }] = await Promise.all([
+      nextDelivery(service, 'order-notices', id),
+      http().post(`/demo/orders/${id}/duplicate`).expect(204),
+    ]);
+    expect(end).toBe('returned Ack');
   });
 
   it('handle an order once that was left in the former topic', async () => {
     await addFormerTopic();
     const payload = { orderId: 'earlier', customer: 'edsger', sku: 'book', quantity: 1 };
     for (const copy of [1, 2]) {
-      const deliveries = Promise.all(['order-points', 'order-confirmation'].map((group) => nextDelivery(service, group, payload.orderId)));
+      const delivery = nextDelivery(service, 'order-confirmation', payload.orderId);
       await service.app.get(RocketMQTemplate).send('orders:placed', payload, { keys: payload.orderId });
-      for (const { fate, end } of await deliveries) expect([fate, end === 'returned Ack']).toEqual(['consumed', copy === 2]);
+      const { fate, end } = await delivery;
+      expect([fate, end === 'returned Ack']).toEqual(['consumed', copy === 2]);
     }
-    await http().get('/points?customer=edsger').expect(200, { customer: 'edsger', balance: 10 });
   });
 
   it('ship a refused order when its dead letter is sent again', async () => {
     const orders = service.app.get(OrdersService);
     const { id } = await orders.place({ customer: 'ada', sku: 'book', quantity: 1 }, 'refused');
-    await http().post(`/demo/orders/${id}/carrier/refusing`).expect(204);
-    await Promise.all([nextDelivery(service, 'order-shipping-refused'), orders.pay(id)]);
+    await Promise.all([nextDelivery(service, 'order-shipping-refused'), http().post(`/demo/orders/${id}/pay/refusing`).expect(204)]);
     await Promise.all([nextDelivery(service, 'order-shipping'), service.app.get(RocketMQDeadLetters).redrive('order-shipping')]);
     expect(await orders.find(id)).toMatchObject({ status: 'PAID', shipping: 'SHIPPED' });
   });

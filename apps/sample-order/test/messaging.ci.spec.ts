@@ -1,7 +1,8 @@
 import { jest } from '@jest/globals';
-import { RocketMQTemplate } from 'nest-rocketmq';
+import { RocketMQListenerRegistry, RocketMQTemplate } from 'nest-rocketmq';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
 import request from 'supertest';
+import { AuditService } from '../src/audit/audit.service.js';
 import { topics } from '../src/orders/order-messages.js';
 import { Carrier } from '../src/orders/carrier.js';
 import { PaymentProvider } from '../src/refunds/payment-provider.js';
@@ -41,19 +42,32 @@ describe('the messages of the order service, at a broker that behaves like a hos
     expect((await testing.published(topics.placed)).length).toBe(before + 1);
   });
 
-  it('awards points once for each order, however often its message is sent', async () => {
-    const template = service.app.get(RocketMQTemplate);
-    for (const orderId of ['a', 'a', 'b']) {
-      const payload = { orderId, customer: 'grace', sku: 'book', quantity: 2 };
-      const awarded = nextDelivery(service, 'order-points');
-      await template.send(topics.placed, payload);
-      await awarded;
+  it('awards points once for a payment, and takes them back with the refund', async () => {
+    const { body } = await http().post('/orders').send({ customer: 'grace', sku: 'book', quantity: 2 });
+    const { id } = body as { id: string };
+    for (const [event, action, balance] of [
+      ['confirmed', undefined, 0],
+      ['paid', 'pay', 20],
+      ['refunded', 'refund', 0],
+    ] as const) {
+      if (action !== undefined) await http().post(`/orders/${id}/${action}`);
+      await service.app.get(RocketMQTemplate).send(topics.changed, (await changed(id, event)).payload, { shardingKey: id });
+      await testing.drain();
+      await http().get('/points?customer=grace').expect(200, { customer: 'grace', balance });
     }
-    await http().get('/points?customer=grace').expect(200, { customer: 'grace', balance: 40 });
-    await http().get('/points?customer=linus').expect(200, { customer: 'linus', balance: 0 });
     await http()
       .get('/points')
       .expect(400, /customer/);
+  });
+
+  it('confirms an order whose payment overtakes its confirmation', async () => {
+    const registry = service.app.get(RocketMQListenerRegistry);
+    await registry.pause('order-confirmation');
+    const id = await shipped();
+    await registry.resume('order-confirmation');
+    await changed(id, 'paid');
+    await testing.drain();
+    await http().get(`/orders/${id}/history`).expect(200, ['confirmed', 'paid', 'shipped']);
   });
 
   it('ships once, however often its payment is reported', async () => {
@@ -79,7 +93,7 @@ describe('the messages of the order service, at a broker that behaves like a hos
     await testing.advance(11_000);
     const { context, fate } = await reported;
     expect([context.getKeys(), fate]).toEqual([[id], 'consumed']);
-    expect(ship.mock.calls).toEqual([[id], [id]]);
+    expect(ship.mock.calls.map(([orderId]) => orderId)).toEqual([id, id]);
     await http()
       .get(`/orders/${id}`)
       .expect(200, /"shipping":"REFUSED"/);
@@ -109,7 +123,7 @@ describe('the messages of the order service, at a broker that behaves like a hos
     await Promise.all([1, 2, 3].map(() => http().post(`/orders/${id}/refund`)));
     await changed(id, 'refunded');
     await http().post(`/orders/${id}/refund`).expect(202, { result: 'refunded' });
-    expect(await testing.published(topics.refunded)).toHaveLength(1);
+    expect((await testing.published(topics.refunded)).filter(({ payload }) => payload.orderId === id)).toHaveLength(1);
     await http()
       .post(`/orders/${await placed()}/refund`)
       .expect(409);
@@ -119,15 +133,18 @@ describe('the messages of the order service, at a broker that behaves like a hos
     const [slow, made] = [await shipped(), await shipped()];
     const provider = service.app.get(PaymentProvider);
     const refund = provider.refund.bind(provider);
-    const calls = jest.spyOn(provider, 'refund').mockImplementation(async (requestId, orderId) => {
-      if (orderId === made) await refund(requestId, orderId);
+    const calls = jest.spyOn(provider, 'refund').mockImplementation(async (requestId, orderId, signal) => {
+      if (orderId === made) await refund(requestId, orderId, signal);
       throw new Error('the payment provider did not respond');
     });
     const checks = jest.spyOn(provider, 'cancel');
     for (const id of [slow, made]) await http().post(`/orders/${id}/refund`).expect(202, { result: 'pending' });
     while (checks.mock.calls.length < 2) await testing.advance(5000);
     await Promise.all([changed(made, 'refunded'), ...checks.mock.results.map(({ value }) => value)]);
-    expect(await Promise.all(calls.mock.calls.map((call) => refund(...call)))).toEqual(['declined', 'refunded']);
+    expect(await Promise.all(calls.mock.calls.map(([requestId, id]) => refund(requestId, id, new AbortController().signal)))).toEqual([
+      'declined',
+      'refunded',
+    ]);
     expect([await statusOf(slow), await statusOf(made)]).toEqual(['PAID', 'REFUNDED']);
   });
 
@@ -143,7 +160,7 @@ describe('the messages of the order service, at a broker that behaves like a hos
     expect([await statusOf(unpaid), await statusOf(paid)]).toEqual(['CANCELLED', 'PAID']);
     await http().post(`/orders/${unpaid}/pay`).expect(409);
     expect((await http().get(`/orders/${unpaid}/history`)).body).toEqual(['confirmed', 'cancelled']);
-    expect((await http().get(`/orders/${paid}/history`)).body).toEqual(['confirmed', 'paid']);
+    expect((await http().get(`/orders/${paid}/history`)).body).toEqual(['confirmed', 'paid', 'shipped']);
   });
 
   // This test comes last, because it stops the broker.
@@ -190,4 +207,15 @@ describe('the order service, in any order of events', () => {
       expect(await shop.finish()).toHaveLength(8);
     },
   );
+
+  it('audits every listener that changes the database, and finds nothing missing', async () => {
+    const audits = await service.app.get(AuditService).run();
+    for (const { report } of audits) expect(report).toMatchObject({ complete: true, missingCount: 0 });
+    const audited = audits.flatMap(({ report }) => report?.listeners ?? []);
+    const all = service.app
+      .get(RocketMQListenerRegistry)
+      .list()
+      .map(({ id }) => id);
+    expect(all.filter((id) => !audited.includes(id))).toEqual(['OrderShippingListener.notifyStaff']);
+  });
 });

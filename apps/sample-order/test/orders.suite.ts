@@ -66,9 +66,20 @@ export function ordersSuite(start: (testing: RocketMQTesting) => Promise<OrderSe
     expect(body).toMatchObject({ rocketmq: { status: 'up' }, database: { status: 'up' } });
   });
 
-  it('refuses a blank customer and an empty key', async () => {
-    await place({ ...order, customer: ' ' }).expect(400);
-    await place(order, '').expect(400);
+  it.each([' ', 'a\0b', 'half of \ud83d', 'x'.repeat(101)])('refuses the name %j', async (name) => {
+    await place({ ...order, customer: name }).expect(400, /customer/);
+    await place({ ...order, sku: name }).expect(400, /sku/);
+  });
+
+  it('refuses an empty or overlong key, and a NUL in an address', async () => {
+    for (const key of ['', 'k'.repeat(256)]) await place(order, key).expect(400, /idempotency-key/);
+    for (const path of ['/orders/%00', '/orders/%00/history', '/points?customer=%00']) await http().get(path).expect(400);
+    for (const path of ['/orders/%00/pay', '/orders/%00/refund']) await http().post(path).expect(400);
+  });
+
+  it('accepts an emoji and the longest key, also in a repeated request', async () => {
+    const post = () => place({ ...order, customer: '小明 😀' }, 'k'.repeat(255)).expect(201);
+    expect((await post()).body).toEqual((await post()).body);
   });
 
   it('refuses the key of another order', async () => {
@@ -99,6 +110,6 @@ export function ordersSuite(start: (testing: RocketMQTesting) => Promise<OrderSe
   });
 
   it('knows no order that was not placed', async () => {
-    await http().get('/orders/none').expect(404);
+    for (const path of ['/orders/none', '/orders/none/history']) await http().get(path).expect(404);
   });
 }

@@ -35,13 +35,11 @@ async function outcomeOf(shop: Shop, { testing }: RehearsalTools, id: string) {
   const sent = async (topic: string) => (await testing.published(topic)).filter(({ keys }) => keys.includes(id));
   const orders = shop.get(OrdersService);
   const { status, shipping } = await orders.find(id);
-  // An order that is paid before its confirmation is never confirmed, and both sequences are correct.
-  const certain = (events: string[]) => (events.includes('paid') && events[0] === 'confirmed' ? events.slice(1) : events);
   return {
     status,
     shipping,
-    history: certain(await orders.history(id)),
-    events: certain((await sent('order-events')).map(({ payload }) => (payload as { event: string }).event)),
+    history: await orders.history(id),
+    events: (await sent('order-events')).map(({ payload }) => (payload as { event: string }).event),
     reminders: (await sent('order-reminders')).length,
     shipments: (await sent('shipments')).length,
   };
@@ -51,6 +49,7 @@ async function outcomeOf(shop: Shop, { testing }: RehearsalTools, id: string) {
 export function paidAndUnpaid() {
   let [customer, unpaid, paid] = ['', '', ''];
   let carrierMistakes: string[] = [];
+  let pointsBeforeRefund = 0;
   return {
     broker: { hosted: true },
     act: async (shop: Shop, { testing, settle }: RehearsalTools) => {
@@ -65,6 +64,7 @@ export function paidAndUnpaid() {
       await testing.advance((Number(scenarioSettings.PAYMENT_TIMEOUT_S) + 2) * 1000);
       for (const id of [unpaid, paid]) await testing.waitFor('order-reminders', ({ keys }) => keys.includes(id), { timeoutMs: 30_000 });
       await settle();
+      pointsBeforeRefund = await shop.get(PointsService).balance(customer);
       await shop.get(RefundsService).refund(paid);
       await testing.waitFor('refunds');
       await settle();
@@ -73,18 +73,25 @@ export function paidAndUnpaid() {
     observe: async (shop: Shop, tools: RehearsalTools) => ({
       unpaid: await outcomeOf(shop, tools, unpaid),
       paid: await outcomeOf(shop, tools, paid),
-      points: await shop.get(PointsService).balance(customer),
+      points: [pointsBeforeRefund, await shop.get(PointsService).balance(customer)],
       carrierMistakes,
     }),
   };
 }
 
 const cancelled = ['confirmed', 'cancelled'];
-const refunded = ['paid', 'refunded'];
+const refunded = ['confirmed', 'paid', 'refunded'];
 
 export const expectedResult = {
   unpaid: { status: 'CANCELLED', shipping: null, history: cancelled, events: cancelled, reminders: 1, shipments: 0 },
-  paid: { status: 'REFUNDED', shipping: 'SHIPPED', history: refunded, events: refunded, reminders: 1, shipments: 1 },
-  points: 30,
+  paid: {
+    status: 'REFUNDED',
+    shipping: 'SHIPPED',
+    history: refunded.toSpliced(2, 0, 'shipped'),
+    events: refunded,
+    reminders: 1,
+    shipments: 1,
+  },
+  points: [20, 0],
   carrierMistakes: [],
 };

@@ -34,10 +34,10 @@ export class ShopEvents {
     this.testing = app.get(RocketMQTesting);
     jest.spyOn(app.get(Carrier), 'ship').mockImplementation((id) => this.ship(id));
     const provider = app.get(PaymentProvider);
-    jest.spyOn(provider, 'refund').mockImplementation(async (requestId, id) => {
+    jest.spyOn(provider, 'refund').mockImplementation(async (requestId, id, signal) => {
       const fault = this.lostRefunds.get(id);
       if (fault === 'request lost') throw new Error('the request was lost');
-      const result = await PaymentProvider.prototype.refund.call(provider, requestId, id);
+      const result = await PaymentProvider.prototype.refund.call(provider, requestId, id, signal);
       if (result === 'refunded') this.effects.get(id)?.push('refund');
       if (fault === 'result lost') throw new Error('the result was lost');
       return result;
@@ -100,7 +100,8 @@ export class ShopEvents {
     }
     await this.testing.drain();
     for (const [id, effects] of this.effects) await this.check(id, effects);
-    expect(await this.app.get(PointsService).balance(this.request.customer)).toBe(this.effects.size * POINTS_PER_ITEM);
+    const kept = [...this.paid].filter((id) => !this.effects.get(id)?.includes('refund'));
+    expect(await this.app.get(PointsService).balance(this.request.customer)).toBe(kept.length * POINTS_PER_ITEM);
     return [...this.effects.values()];
   }
 
@@ -115,17 +116,20 @@ export class ShopEvents {
     const isPaid = this.paid.has(id);
     // A customer who has paid gets the parcel or the money, each at most once, and never the parcel after the money.
     expect(isPaid ? [['parcel'], ['refund'], ['parcel', 'refund']] : [[]]).toContainEqual(effects);
-    const changes = [isPaid ? 'paid' : 'cancelled', ...(effects.includes('refund') ? ['refunded'] : [])];
-    expect([changes, ['confirmed', ...changes]]).toContainEqual(await this.orders.history(id));
+    const changes = isPaid ? ['paid', ...effects.map((effect) => (effect === 'parcel' ? 'shipped' : 'refunded'))] : ['cancelled'];
+    expect(await this.orders.history(id)).toEqual(['confirmed', ...changes]);
     const { status, shipping } = await this.orders.find(id);
-    expect([status.toLowerCase(), shipping === 'SHIPPED']).toEqual([changes.at(-1), effects.includes('parcel')]);
+    expect([status.toLowerCase(), shipping === 'SHIPPED']).toEqual([
+      changes.findLast((change) => change !== 'shipped'),
+      effects.includes('parcel'),
+    ]);
   }
 
   private async duplicate(orderId: string): Promise<void> {
     const template = this.app.get(RocketMQTemplate);
     await template.send(topics.placed, { orderId, ...this.request });
     if (this.paid.has(orderId)) await template.send(topics.shipment, { orderId });
-    const change = (await this.testing.published(topics.changed)).find(({ payload }) => payload.orderId === orderId);
+    const change = (await this.testing.published(topics.changed)).findLast(({ payload }) => payload.orderId === orderId);
     if (change) await template.send(topics.changed, change.payload, { shardingKey: orderId });
   }
 

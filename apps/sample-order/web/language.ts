@@ -18,8 +18,8 @@ const chinese = new Map(
     'Strong:': '强幂等：',
     'a unique key in the transaction of the change': '唯一键与业务变更在同一个事务中写入',
     'Customer’s points': '客户积分',
-    'Weak:': '弱幂等：',
-    'a key in Redis or memory that expires': '幂等键保存在 Redis 或内存中，并且会过期',
+    'A payment earns them, and a refund takes them back.': '支付后获得，退款时扣回。',
+    'An order that is not paid within {} is cancelled.': '{}内未支付的订单会被取消。',
     'Send a duplicate': '发送重复消息',
     Pay: '支付',
     'Pay, carrier is down': '支付，承运商故障',
@@ -30,28 +30,57 @@ const chinese = new Map(
     'The request failed: {}': '请求失败：{}',
     Audit: '对账',
     'Audit now': '立即对账',
-    'Every hour, the service checks that the messages of the last day have taken effect.': '服务每小时检查一次最近一天的消息是否都已生效。',
-    'At {}: {} checked, {} handled, {} unfinished, {} dead letters, {} without effect':
-      '{}：检查 {} 条，已处理 {} 条，未完成 {} 条，死信 {} 条，未生效 {} 条',
+    'At its start and every hour, the service checks that the messages of the last day have taken effect.':
+      '服务在启动时以及每个整点检查最近一天的消息是否都已生效。',
+    'Not audited yet.': '尚未对账。',
+    '{} of {} handled': '已处理 {}/{} 条',
+    '{} unfinished': '未完成 {} 条',
+    '{} dead': '死信 {} 条',
+    '{} without effect': '未生效 {} 条',
+    'The audit could not run, so a loss would go unnoticed.': '无法对账，因此即使有遗漏也不会被发现。',
+    'Original error': '原始错误（英文）',
+    'Replay the missing messages': '重放遗漏的消息',
+    '{}: {}': '{}：{}',
     'attempt {}': '第 {} 次尝试',
     'transaction listener': '事务监听器',
 
-    'Confirmation handled': '已处理订单确认',
+    'Message consumed': '消息已消费',
+    'The message will be retried': '消息将会重试',
+    'The message failed permanently': '消息最终处理失败',
+    'Order confirmed': '订单已确认',
+    'Nothing was confirmed': '没有确认任何订单',
     'Duplicate suppressed by the unique key (strong)': '重复消息已被唯一键拦截（强幂等）',
-    'Points awarded': '已发放积分',
+    'Customer notified': '已通知客户',
     'Duplicate suppressed by the expiring key (weak)': '重复消息已被会过期的幂等键拦截（弱幂等）',
-    'Payment deadline checked': '已检查支付期限',
+    'Order cancelled, because it was not paid in time': '订单未按时支付，已取消',
+    'Payment deadline passed, nothing to cancel': '支付期限已到，无需取消',
+    'Change checked for points': '已检查变更是否影响积分',
     'Change added to the history': '变更已写入历史记录',
-    'Shipment handled': '已处理发货',
+    'Order shipped': '订单已发货',
+    'Nothing was shipped, because the order is not in the paid state': '订单不处于已支付状态，因此没有发货',
     'Shipping will be retried': '发货将会重试',
     'Shipping failed permanently': '发货最终失败',
-    'Dead letter recorded': '已记录死信',
-    'The provider made the refund': '支付服务商已退款',
-    'The provider declined the refund': '支付服务商拒绝了退款',
-    'The refund has no result, so the broker will check it': '退款没有结果，Broker 将会回查',
-    'The broker’s check found the refund': 'Broker 回查确认了退款',
-    'The broker’s check cancelled the refund': 'Broker 回查取消了退款',
+    'Dead letter reported in the log': '死信已记入日志',
+    'Request {} made the refund': '请求 {} 完成了退款',
+    'Request {} made no refund': '请求 {} 没有产生退款',
+    'Request {} has no result, so the broker will check it': '请求 {} 没有结果，Broker 将会回查',
+    'Request {} was cancelled, and another request made the refund': '请求 {} 已取消，退款由另一个请求完成',
+    'Request {} was cancelled, and another request is pending': '请求 {} 已取消，另一个请求正在处理中',
+    'The broker’s check found the refund of request {}': 'Broker 回查确认了请求 {} 的退款',
+    'The broker’s check cancelled request {}': 'Broker 回查取消了请求 {}',
     'Order marked as refunded': '订单已标记为已退款',
+    'No order was marked as refunded': '没有订单被标记为已退款',
+
+    'the service did not respond': '服务没有响应',
+    'Internal server error': '服务内部出错，原因见服务的日志',
+    'the carrier is down': '承运商故障',
+    'the carrier rejected order {}': '承运商拒收了订单 {}',
+    'order {} was not found': '找不到订单 {}',
+    'order {} is waiting for the result of a refund': '订单 {} 正在等待退款结果',
+    'the order was cancelled': '订单已被取消',
+    'the order is being shipped': '订单正在发货',
+    'the payment provider declined the refund': '支付服务商拒绝了退款',
+    'an order can be refunded only after the carrier has shipped or refused it': '承运商发货或拒收之后才能退款',
 
     connecting: '连接中',
     reconnecting: '重新连接中',
@@ -70,6 +99,10 @@ const chinese = new Map(
     commit: '提交',
     rollback: '回滚',
     unknown: '未知',
+    'refund pending': '退款中',
+    skipped: '已跳过',
+    unfinished: '未完成',
+    outdated: '已过时',
     verified: '已核实',
     missing: '有遗漏',
     incomplete: '不完整',
@@ -77,15 +110,34 @@ const chinese = new Map(
   }),
 );
 
-const isChinese = (new URLSearchParams(location.search).get('lang') ?? navigator.language).startsWith('zh');
+const chosen = new URLSearchParams(location.search).get('lang');
+const isChinese = (chosen ?? navigator.language).startsWith('zh');
 
 export function translate(english: string, ...values: (string | number)[]): string {
   const text = (isChinese ? chinese.get(english) : undefined) ?? english;
   return text.replaceAll('{}', () => String(values.shift()));
 }
 
+/** Translates an error of the service, which may contain the id of an order. One that the page does not know is quoted. */
+export function explain(error: string): string {
+  if (!isChinese) return error;
+  const [id = '{}'] = /[\da-f-]{36}/.exec(error) ?? [];
+  const english = error.replace(id, '{}');
+  return chinese.has(english) ? translate(english, id) : `发生错误（原文：${error}）`;
+}
+
+/** The console is served from the same origin. Without this choice, it follows the browser as the page does. */
+function shareWithConsole(): void {
+  try {
+    localStorage.setItem('rocketmq-console.language', isChinese ? 'zh-CN' : 'en');
+  } catch {
+    // The browser allows no storage.
+  }
+}
+
 /** Translates the texts of index.html, and points `link` to the other language. */
 export function translatePage(link: HTMLAnchorElement): void {
+  if (chosen !== null) shareWithConsole();
   if (!isChinese) return;
   document.documentElement.lang = 'zh-CN';
   Object.assign(link, { href: '?lang=en', lang: 'en', textContent: 'English' });

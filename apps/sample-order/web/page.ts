@@ -1,108 +1,39 @@
-// Text from the service reaches the page only through `textContent`, so it cannot become markup.
 import type { DeliveryEvent } from '../demo/delivery-event.js';
+import { showAudits, type GroupAudit } from './audits.js';
+import { showEvent, type OrderState } from './deliveries.js';
+import { addItem, attempt, consoleLink, find, onAction, post, Refusal, request, setBadge, shortId } from './elements.js';
 import { translate, translatePage } from './language.js';
 
-interface Order {
+interface Order extends OrderState {
   readonly id: string;
   readonly customer: string;
   readonly sku: string;
   readonly quantity: number;
-  readonly status: string;
-  readonly shipping: string | null;
-  readonly confirmations: number;
   readonly createdAt: string;
 }
 
-interface GroupAudit {
-  readonly group: string;
-  readonly error?: string;
-  readonly report?: Readonly<Record<'checked' | 'handled' | 'waiting' | 'retrying' | 'dead' | 'missingCount', number>> & {
-    readonly until: string;
-    readonly failures: readonly string[];
-  };
+interface News {
+  readonly events: readonly DeliveryEvent[];
+  readonly audits: readonly GroupAudit[];
+  readonly paymentTimeoutS: number;
 }
 
-const AUDIT_RELOAD_MS = 60_000;
+const POLL_INTERVAL_MS = 300;
 const ORDERS_MAX = 10;
-const EVENTS_MAX = 100;
 /** For this time after an order has been placed, the same input counts as a repetition of that order. */
 const REPETITION_MS = 1000;
+/** These groups accompany every step, and would hide its result on the card of the order. */
+const SIDE_GROUPS = ['order-history', 'order-rewards', 'order-notices', 'order-shipping-refused'];
 
-const summaries: Record<string, Partial<Record<DeliveryEvent['result'], string>>> = {
-  'OrderConfirmationListener.confirm': { consumed: 'Confirmation handled', duplicate: 'Duplicate suppressed by the unique key (strong)' },
-  'PointsListener.award': { consumed: 'Points awarded', duplicate: 'Duplicate suppressed by the expiring key (weak)' },
-  'OrderConfirmationListener.cancelUnpaid': { consumed: 'Payment deadline checked' },
-  'OrderHistoryListener.record': { consumed: 'Change added to the history' },
-  'OrderShippingListener.ship': {
-    consumed: 'Shipment handled',
-    retry: 'Shipping will be retried',
-    'dead letter': 'Shipping failed permanently',
-  },
-  'OrderShippingListener.recordRefusal': { consumed: 'Dead letter recorded' },
-  'RefundTransactionListener.executeLocalTransaction': {
-    commit: 'The provider made the refund',
-    rollback: 'The provider declined the refund',
-    unknown: 'The refund has no result, so the broker will check it',
-  },
-  'RefundTransactionListener.checkLocalTransaction': {
-    commit: 'The broker’s check found the refund',
-    rollback: 'The broker’s check cancelled the refund',
-  },
-  'RefundsService.record': { consumed: 'Order marked as refunded' },
-};
+/** The orders that the next poll loads, besides those of its events. */
+const wanted = new Set<string>();
+/** The order that this tab has placed last, until its card is shown. */
+let placedId: string | undefined;
 
-function find<T extends HTMLElement>(selector: string, parent: ParentNode = document): T {
-  const element = parent.querySelector<T>(selector);
-  if (!element) throw new Error(`no element matches ${selector}`);
-  return element;
-}
-
-/** Puts a copy of a template into a list, by default at the top, and drops the last item of a full list. */
-function addItem(list: HTMLElement, template: string, lengthMax: number, index = 0): HTMLElement {
-  const item = document.importNode(find('li', find<HTMLTemplateElement>(template).content), true);
-  list.insertBefore(item, list.children[index] ?? null);
-  list.children[lengthMax]?.remove();
-  return item;
-}
-
-function setBadge(badge: HTMLElement, state: string): void {
-  badge.textContent = translate(state);
-  badge.dataset.state = state;
-}
-
-const shortId = (id: string) => id.slice(0, 8);
-const consoleLink = (page: string, query: Record<string, string>) => `console/#/${page}?${new URLSearchParams(query)}`;
-
-async function checked(response: Response): Promise<Response> {
-  if (!response.ok) throw new Error(((await response.json()) as { message: string }).message);
-  return response;
-}
-
-async function post(path: string, body = '{}', headers: Record<string, string> = {}): Promise<Response> {
-  find('#problem').textContent = '';
-  return checked(await fetch(path, { method: 'POST', headers: { 'Content-Type': 'application/json', ...headers }, body }));
-}
-
-function showProblem(error: Error): void {
-  find('#problem').textContent = translate('The request failed: {}', error.message);
-}
-
-async function act(id: string, { name, value: fault }: HTMLButtonElement): Promise<Response> {
+function act(id: string, { name, value: fault }: HTMLButtonElement): Promise<unknown> {
+  wanted.add(id);
   if (name === 'duplicate') return post(`demo/orders/${id}/duplicate`);
-  if (fault !== '') await post(`demo/orders/${id}/${name === 'pay' ? 'carrier' : 'provider'}/${fault}`);
-  return post(`orders/${id}/${name}`);
-}
-
-/** Ignores the second click of a double click, and any click while the request of the button is in flight. */
-function onAction(button: HTMLButtonElement, action: () => Promise<unknown>): void {
-  let isPending = false;
-  button.addEventListener('click', ({ detail: clickCount }) => {
-    if (isPending || clickCount > 1) return;
-    isPending = true;
-    void action()
-      .catch(showProblem)
-      .finally(() => (isPending = false));
-  });
+  return post(fault === '' ? `orders/${id}/${name}` : `demo/orders/${id}/${name}/${fault}`);
 }
 
 function addOrder({ id, customer, sku, quantity, createdAt }: Order): HTMLElement {
@@ -118,18 +49,12 @@ function addOrder({ id, customer, sku, quantity, createdAt }: Order): HTMLElemen
   return card;
 }
 
-/** Shows what the database holds for an order and its customer. */
-async function showOrder(id: string): Promise<void> {
-  const response = await fetch(`orders/${encodeURIComponent(id)}`);
-  // A test message from the console belongs to no order.
-  if (response.status === 404) return;
-  const order = (await (await checked(response)).json()) as Order;
-  const points = await checked(await fetch(`points?${new URLSearchParams({ customer: order.customer })}`));
-  const { balance } = (await points.json()) as { balance: number };
-
-  const card = document.getElementById(`order-${id}`) ?? addOrder(order);
+function showOrder(order: Order, balance: number): void {
+  const card = document.getElementById(`order-${order.id}`) ?? addOrder(order);
   const shipping = order.status === 'PAID' ? order.shipping : null;
-  setBadge(find('.badge', card), (shipping ?? order.status).toLowerCase());
+  const [badge, state] = [find('.badge', card), order.isRefunding ? 'refund pending' : (shipping ?? order.status).toLowerCase()];
+  if (badge.dataset.state !== state) find('.problem', card).textContent = '';
+  setBadge(badge, state);
   find('.confirmations', card).textContent = String(order.confirmations);
   for (const button of card.querySelectorAll<HTMLButtonElement>('[name=pay]'))
     button.disabled = !['PLACED', 'CONFIRMED'].includes(order.status);
@@ -137,96 +62,70 @@ async function showOrder(id: string): Promise<void> {
   for (const other of find('#orders').querySelectorAll('li')) {
     if (other.dataset.customer === order.customer) find('.points', other).textContent = String(balance);
   }
+  if (order.id !== placedId) return;
+  placedId = undefined;
+  card.scrollIntoView({ block: 'nearest' });
 }
 
-function showEvent({ timeMs, orderId, group, listener, attempt, result, error }: DeliveryEvent): void {
-  const item = addItem(find('#events'), '#event', EVENTS_MAX);
-  const summary = translate(summaries[listener]?.[result] ?? listener);
-  find('.summary', item).textContent = error === undefined ? summary : `${summary}: ${error}`;
-  setBadge(find('.badge', item), result);
-  find('time', item).textContent = new Date(timeMs).toLocaleTimeString(document.documentElement.lang);
-  find('.id', item).textContent = shortId(orderId);
-  if (group === undefined) return find('.source', item).replaceChildren(translate('transaction listener'));
-  find('.attempt', item).textContent = translate('attempt {}', String(attempt));
-  const link = find<HTMLAnchorElement>('.group', item);
-  link.textContent = group;
-  link.href = consoleLink(result === 'dead letter' ? 'dead-letters' : 'groups', { group });
-}
-
-function describeAudit({ report, error = '' }: GroupAudit): readonly [state: string, text: string] {
-  if (report === undefined) return ['not audited', error];
-  const { until, checked: count, handled, waiting, retrying, dead, missingCount, failures } = report;
-  const time = new Date(until).toLocaleTimeString(document.documentElement.lang);
-  const counts = 'At {}: {} checked, {} handled, {} unfinished, {} dead letters, {} without effect';
-  const text = [translate(counts, time, count, handled, waiting + retrying, dead, missingCount), ...failures].join('; ');
-  if (missingCount > 0) return ['missing', text];
-  return [failures.length > 0 ? 'incomplete' : 'verified', text];
-}
-
-async function showAudits(response: Response): Promise<void> {
-  const audits = (await (await checked(response)).json()) as GroupAudit[];
-  find('#audits').replaceChildren();
-  for (const [index, audit] of audits.entries()) {
-    const item = addItem(find('#audits'), '#audit', audits.length, index);
-    const [state, text] = describeAudit(audit);
-    Object.assign(find('.group', item), { textContent: audit.group, href: consoleLink('groups', { group: audit.group }) });
-    setBadge(find('.badge', item), state);
-    find('.summary', item).textContent = text;
+/** Shows what the database holds for an order and its customer. @returns undefined for a test message from the console, which has no order */
+async function loadOrder(id: string): Promise<Order | undefined> {
+  try {
+    const order = await request<Order>(`orders/${encodeURIComponent(id)}`);
+    const { balance } = await request<{ balance: number }>(`points?${new URLSearchParams({ customer: order.customer })}`);
+    showOrder(order, balance);
+    return order;
+  } catch (error) {
+    if (error instanceof Refusal && error.status < 500) return undefined;
+    throw error;
   }
 }
 
-function followAudits(): void {
-  // The badge of the connection already shows when the service is away.
-  const load = () =>
-    void fetch('demo/audit')
-      .then(showAudits)
-      .catch(() => undefined);
-  onAction(find('#audit-now'), () => post('demo/audit').then(showAudits));
-  setInterval(load, AUDIT_RELOAD_MS);
-  load();
+/** Runs whenever the page has reached the service again, which may have restarted. The database keeps the orders. */
+async function resume(paymentTimeoutS: number): Promise<void> {
+  for (const id of await request<string[]>('demo/orders')) wanted.add(id);
+  for (const problem of document.querySelectorAll('.problem')) problem.textContent = '';
+  const [count, unit] = paymentTimeoutS % 60 === 0 ? [paymentTimeoutS / 60, 'minute'] : [paymentTimeoutS, 'second'];
+  const time = count.toLocaleString(document.documentElement.lang, { style: 'unit', unit, unitDisplay: 'long' });
+  find('#deadline').textContent = translate('An order that is not paid within {} is cancelled.', time);
 }
 
-/** @returns a function that reloads an order. One load runs at a time, so an old answer never replaces a newer one. */
-function orderLoader(): (id: string) => void {
-  const waiting = new Set<string>();
-  let loaded = Promise.resolve();
-  return (id) => {
-    if (waiting.has(id)) return;
-    waiting.add(id);
-    loaded = loaded.then(() => {
-      waiting.delete(id);
-      return showOrder(id).catch(showProblem);
-    });
-  };
+/** @returns the last event that the page has shown */
+async function showNews(last: DeliveryEvent | undefined): Promise<DeliveryEvent | undefined> {
+  const { events, audits, paymentTimeoutS } = await request<News>(`demo/news?after=${last?.id ?? ''}`);
+  if (find('#connection').dataset.state !== 'live') await resume(paymentTimeoutS);
+  const orders = new Map<string, Order | undefined>();
+  for (const id of new Set([...wanted, ...events.map(({ orderId }) => orderId)])) {
+    wanted.delete(id);
+    orders.set(id, await loadOrder(id));
+  }
+  for (const event of events) {
+    const text = showEvent(event, orders.get(event.orderId));
+    const card = document.getElementById(`order-${event.orderId}`);
+    if (card !== null && !SIDE_GROUPS.includes(event.group ?? '')) find('.latest', card).textContent = text;
+  }
+  const latest = events.at(-1) ?? last;
+  showAudits(audits, latest?.timeMs ?? 0);
+  return latest;
 }
 
-/** The service forgets its events when it restarts, but the database keeps the orders. */
-async function showStoredOrders(reload: (id: string) => void): Promise<void> {
-  const response = await checked(await fetch('demo/orders'));
-  for (const id of (await response.json()) as string[]) reload(id);
-}
-
-function followEvents(reload: (id: string) => void): void {
-  const source = new EventSource('demo/events');
-  source.addEventListener('open', () => {
-    // Each connection starts with the latest events.
-    find('#events').replaceChildren();
-    setBadge(find('#connection'), 'live');
-    showStoredOrders(reload).catch(showProblem);
-  });
-  source.addEventListener('error', () => setBadge(find('#connection'), 'reconnecting'));
-  source.addEventListener('message', ({ data }: MessageEvent<string>) => {
-    const event = JSON.parse(data) as DeliveryEvent;
-    showEvent(event);
-    reload(event.orderId);
-  });
+/** One poll runs at a time, so an old response never replaces a newer one. */
+async function followNews(last?: DeliveryEvent): Promise<void> {
+  const badge = find('#connection');
+  let state = 'live';
+  try {
+    last = await showNews(last);
+  } catch {
+    state = 'reconnecting';
+  }
+  if (badge.dataset.state !== state) setBadge(badge, state);
+  setTimeout(() => void followNews(last), POLL_INTERVAL_MS);
 }
 
 /**
  * Sends one Idempotency-Key for each intended order. A double click, or another attempt after a lost response, repeats the key, so the service places
  * the order once. The next order begins when the input changes, or shortly after a success.
  */
-function acceptOrders(form: HTMLFormElement, reload: (id: string) => void): void {
+function acceptOrders(form: HTMLFormElement): void {
   const button = find('button', form);
   let intent: { readonly body: string; readonly key: string } | undefined;
   const begin = (next: typeof intent) => {
@@ -236,20 +135,24 @@ function acceptOrders(form: HTMLFormElement, reload: (id: string) => void): void
   const place = async (body: string) => {
     const current = intent?.body === body ? intent : { body, key: crypto.randomUUID() };
     if (current !== intent) begin(current);
-    const response = await post('orders', body, { 'Idempotency-Key': current.key });
-    reload(((await response.json()) as Order).id);
+    const { id } = await post<Order>('orders', body, { 'Idempotency-Key': current.key });
+    wanted.add(id);
+    placedId = id;
     if (current === intent) button.textContent = translate('Order placed');
     setTimeout(() => current === intent && begin(undefined), REPETITION_MS);
   };
   form.addEventListener('submit', (event) => {
     event.preventDefault();
     const { customer, sku, quantity } = Object.fromEntries(new FormData(form));
-    place(JSON.stringify({ customer, sku, quantity: Number(quantity) })).catch(showProblem);
+    void attempt(form, () => place(JSON.stringify({ customer, sku, quantity: Number(quantity) })));
   });
 }
 
 translatePage(find('#language'));
-const reloadOrder = orderLoader();
-acceptOrders(find('form'), reloadOrder);
-followEvents(reloadOrder);
-followAudits();
+// Holding Enter would press a button again and again.
+document.addEventListener('keydown', (event) => {
+  if (event.key === 'Enter' && event.repeat) event.preventDefault();
+});
+acceptOrders(find('form'));
+onAction(find('#audit-now'), () => post('demo/audit'));
+void followNews();

@@ -1,4 +1,4 @@
-import { bigserial, integer, pgTable, text, timestamp, unique } from 'drizzle-orm/pg-core';
+import { bigserial, index, integer, pgTable, primaryKey, text, timestamp, unique } from 'drizzle-orm/pg-core';
 
 export const orders = pgTable('orders', {
   id: text('id').primaryKey(),
@@ -23,11 +23,17 @@ export const orderHistory = pgTable(
   (table) => [unique().on(table.orderId, table.event)],
 );
 
-/** The bonus points of each customer. */
-export const points = pgTable('points', {
-  customer: text('customer').primaryKey(),
-  balance: integer('balance').notNull(),
-});
+/** The bonus points that each payment has earned, and that each refund has taken back. */
+export const pointsEntries = pgTable(
+  'points_entries',
+  {
+    orderId: text('order_id').notNull(),
+    event: text('event').notNull(),
+    customer: text('customer').notNull(),
+    amount: integer('amount').notNull(),
+  },
+  (table) => [primaryKey({ columns: [table.orderId, table.event] }), index('points_entries_by_customer').on(table.customer)],
+);
 
 /** The records of the simulated payment provider. A request without an order has been cancelled. */
 export const providerRefunds = pgTable('provider_refunds', {

@@ -18,6 +18,8 @@ export class OrderConfirmationListener {
     await this.orders.confirm(orderId);
   }
 
+  /** The listeners of a group share their keys, so this one needs a scope. */
+  @Idempotent({ scope: 'payment-due', key: ({ orderId }: OrderReference) => orderId })
   @RocketMQListener(topics.paymentDue, { group: CONFIRMATION_GROUP })
   async cancelUnpaid(@Payload() { orderId }: OrderReference): Promise<void> {
     await this.orders.cancelUnpaid(orderId);

@@ -1,6 +1,14 @@
 import { z } from 'zod';
 
-const name = z.string().max(100).regex(/\S/, 'must not be blank');
+/** Text that a database stores unchanged. */
+const text = z.string().regex(/^[^\0\p{Surrogate}]*$/u, 'must not contain NUL or half of a surrogate pair');
+const name = text.max(100).regex(/\S/, 'must not be blank');
+
+/** The `:id` of a route. */
+export const orderId = name;
+
+/** All clients that send an empty key would share it, and get each other's orders. */
+export const orderHeaders = z.object({ 'idempotency-key': text.min(1).max(255).optional() });
 
 /** The body of `POST /orders`. */
 export const orderRequest = z.strictObject({

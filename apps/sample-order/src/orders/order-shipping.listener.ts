@@ -3,7 +3,7 @@ import { Payload } from '@nestjs/microservices';
 import { DeadLetterListener, Idempotent, Reject, RocketMQListener } from 'nest-rocketmq';
 import { Carrier } from './carrier.js';
 import { topics, type OrderReference } from './order-messages.js';
-import { SHIPMENT } from './order.js';
+import { REMOTE_TIMEOUT_MS, SHIPMENT } from './order.js';
 import { OrdersRepository } from './orders.repository.js';
 
 export const SHIPPING_GROUP = 'order-shipping';
@@ -32,20 +32,17 @@ export class OrderShippingListener {
     const order = await this.orders.findById(orderId);
     if (order?.status !== 'PAID' || order.shipping === 'SHIPPED') return undefined;
     if (!(await this.orders.claim(orderId, SHIPMENT))) throw new Error(`order ${orderId} is waiting for the result of a refund`);
-    try {
-      if ((await this.carrier.ship(orderId)) === 'refused') return Reject(`the carrier rejected order ${orderId}`);
-      await this.orders.markShipped(orderId);
-    } finally {
-      await this.orders.release(orderId, SHIPMENT);
-    }
+    // A call that fails may still have reached the carrier, so the order keeps its claim until a retry gets a response.
+    const result = await this.carrier.ship(orderId, AbortSignal.timeout(REMOTE_TIMEOUT_MS));
+    await this.orders.recordShipping(orderId, result === 'accepted' ? 'SHIPPED' : 'REFUSED');
+    if (result === 'refused') return Reject(`the carrier rejected order ${orderId}`);
     this.logger.log(`order ${orderId} is on its way`);
     return undefined;
   }
 
   /** Gets every message that `ship` rejected, and those that failed 16 times. Notify your staff here. */
   @DeadLetterListener(topics.shipment, { of: SHIPPING_GROUP, group: `${SHIPPING_GROUP}-refused` })
-  async recordRefusal(@Payload() { orderId }: OrderReference): Promise<void> {
-    await this.orders.markRefused(orderId);
-    this.logger.warn(`order ${orderId} was not shipped`);
+  notifyStaff(@Payload() { orderId }: OrderReference): void {
+    this.logger.warn(`the carrier has not accepted order ${orderId}`);
   }
 }

@@ -1,13 +1,16 @@
 import type { OrderRequest } from './order-request.js';
 
 export type OrderStatus = 'PLACED' | 'CONFIRMED' | 'PAID' | 'CANCELLED' | 'REFUNDED';
-type Shipping = 'SHIPPED' | 'REFUSED';
+export type Shipping = 'SHIPPED' | 'REFUSED';
 
 /**
  * No transaction covers a call to the carrier or to the payment provider. Each call therefore claims its order first, so that an order cannot
  * be shipped while it is being refunded. A shipment uses this name for its claim, and a refund uses the id of its request.
  */
 export const SHIPMENT = 'shipment';
+
+/** How long the carrier or the payment provider may take to respond. After that, the result of the call is unknown. */
+export const REMOTE_TIMEOUT_MS = 10_000;
 
 export interface Order extends OrderRequest {
   readonly id: string;

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { and, asc, eq, inArray, isNull, or } from 'drizzle-orm';
 import { Database } from '../database/database.js';
 import { orderHistory, orders } from '../database/schema.js';
-import type { NewOrder, Order, OrderStatus } from './order.js';
+import type { NewOrder, Order, OrderStatus, Shipping } from './order.js';
 
 const orderColumns = {
   id: orders.id,
@@ -59,16 +59,8 @@ export class OrdersRepository {
   }
 
   /** Also releases the claim of the shipment. */
-  async markShipped(id: string): Promise<void> {
-    await this.database.queries.update(orders).set({ shipping: 'SHIPPED', claimedBy: null }).where(eq(orders.id, id));
-  }
-
-  /** Does nothing if the order has been shipped in the meantime. */
-  async markRefused(id: string): Promise<void> {
-    await this.database.queries
-      .update(orders)
-      .set({ shipping: 'REFUSED' })
-      .where(and(eq(orders.id, id), isNull(orders.shipping)));
+  async recordShipping(id: string, shipping: Shipping): Promise<void> {
+    await this.database.queries.update(orders).set({ shipping, claimedBy: null }).where(eq(orders.id, id));
   }
 
   /** Does nothing if the order already has this event. */

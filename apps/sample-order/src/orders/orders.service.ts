@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { settings, type Settings } from '../settings.js';
 import { topics, type OrderChanged } from './order-messages.js';
 import type { OrderRequest } from './order-request.js';
-import type { NewOrder, Order } from './order.js';
+import type { NewOrder, Order, OrderStatus } from './order.js';
 import { OrdersRepository } from './orders.repository.js';
 
 @Injectable()
@@ -32,19 +32,21 @@ export class OrdersService {
     return order;
   }
 
-  /** The changes of the order, oldest first. */
-  history(id: string): Promise<string[]> {
-    return this.orders.history(id);
+  /** The changes of the order, oldest first. The order itself records its shipment, which can only follow the payment. */
+  async history(id: string): Promise<string[]> {
+    const events = await this.orders.history(id);
+    const { shipping } = await this.find(id);
+    return events.flatMap((event) => (event === 'paid' && shipping === 'SHIPPED' ? [event, 'shipped'] : event));
   }
 
   /**
-   * Stores the payment and its two messages in one database transaction, through the outbox: every paid order is shipped. A second call changes nothing.
+   * Stores the payment and its messages in one database transaction, through the outbox: every paid order is shipped. A second call changes nothing.
    */
   async pay(id: string): Promise<void> {
     await this.database.transaction(async () => {
-      if (!(await this.orders.changeStatus(id, ['PLACED', 'CONFIRMED'], 'PAID'))) return;
-      await this.publishChange(id, 'paid');
-      await this.template.send(topics.shipment, { orderId: id }, { keys: id });
+      // A payment can overtake the listener that confirms the order.
+      await this.change(id, ['PLACED'], 'confirmed');
+      if (await this.change(id, ['CONFIRMED'], 'paid')) await this.template.send(topics.shipment, { orderId: id }, { keys: id });
     });
     if ((await this.find(id)).status === 'CANCELLED') throw new ConflictException('the order was cancelled');
   }
@@ -52,24 +54,19 @@ export class OrdersService {
   /** Joins the transaction of its listener, so the reminder is sent only with the confirmation. */
   async confirm(orderId: string): Promise<void> {
     await this.database.transaction(async () => {
-      const isConfirmed = await this.orders.changeStatus(orderId, ['PLACED'], 'CONFIRMED');
+      await this.change(orderId, ['PLACED'], 'confirmed');
       const delayMs = this.config.PAYMENT_TIMEOUT_S * 1000;
       await this.template.send(topics.paymentDue, { orderId }, { keys: orderId, delayMs });
-      if (isConfirmed) await this.publishChange(orderId, 'confirmed');
     });
   }
 
-  /** Handles the reminder, which may arrive twice, or after the payment. The condition on the status makes both harmless. */
+  /** Handles the reminder, which also arrives for a paid order. In a replay, it can overtake the confirmation. */
   async cancelUnpaid(id: string): Promise<void> {
-    await this.database.transaction(async () => {
-      if (await this.orders.changeStatus(id, ['CONFIRMED'], 'CANCELLED')) await this.publishChange(id, 'cancelled');
-    });
+    await this.database.transaction(() => this.change(id, ['PLACED', 'CONFIRMED'], 'cancelled'));
   }
 
   async markRefunded(id: string): Promise<void> {
-    await this.database.transaction(async () => {
-      if (await this.orders.changeStatus(id, ['PAID'], 'REFUNDED')) await this.publishChange(id, 'refunded');
-    });
+    await this.database.transaction(() => this.change(id, ['PAID'], 'refunded'));
   }
 
   /** The send joins the transaction, so the message is delivered only if the order is stored. This also works while the broker is down. */
@@ -89,8 +86,13 @@ export class OrdersService {
     }
   }
 
-  /** The outbox sends the message when the transaction commits. The sharding key keeps the changes of an order in the order of their commits. */
-  private async publishChange(orderId: string, event: OrderChanged['event']): Promise<void> {
-    await this.template.send(topics.changed, { orderId, event }, { keys: orderId, shardingKey: orderId });
+  /**
+   * Changes the status and announces that, within a transaction. The sharding key keeps the changes of an order in the order of their commits.
+   * @returns false, without a change, if the order has none of the statuses in `from`
+   */
+  private async change(orderId: string, from: OrderStatus[], event: OrderChanged['event']): Promise<boolean> {
+    const isChanged = await this.orders.changeStatus(orderId, from, event.toUpperCase() as Uppercase<typeof event>);
+    if (isChanged) await this.template.send(topics.changed, { orderId, event }, { keys: orderId, shardingKey: orderId });
+    return isChanged;
   }
 }

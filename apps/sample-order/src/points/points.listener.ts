@@ -1,20 +1,31 @@
 import { Injectable } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
-import { Idempotent, RocketMQListener } from 'nest-rocketmq';
-import { topics, type OrderPlaced } from '../orders/order-messages.js';
+import { Idempotent, OrderlyListener, Reject } from 'nest-rocketmq';
+import { topics, type OrderChanged } from '../orders/order-messages.js';
+import { OrdersRepository } from '../orders/orders.repository.js';
 import { PointsService } from './points.service.js';
 
+export const POINTS_GROUP = 'order-rewards';
 export const POINTS_PER_ITEM = 10;
 
-/** A second consumer group on the topic of new orders. It gets every order too, and fails and retries independently of the confirmation. */
+/** A second consumer group on the changes of orders. It gets every change too, and fails and retries independently of the history. */
 @Injectable()
 export class PointsListener {
-  constructor(private readonly points: PointsService) {}
+  constructor(
+    private readonly orders: OrdersRepository,
+    private readonly points: PointsService,
+  ) {}
 
-  /** The key is the order id, because a message that the application sends twice has two message ids. */
-  @Idempotent({ key: ({ orderId }: OrderPlaced) => orderId })
-  @RocketMQListener(topics.placed, { group: 'order-points' })
-  async award(@Payload() { customer, quantity }: OrderPlaced): Promise<void> {
-    await this.points.add(customer, quantity * POINTS_PER_ITEM);
+  /** A payment earns points, and a refund takes them back. The key names the change, because a message that is sent twice has two message ids. */
+  @Idempotent({ key: ({ orderId, event }: OrderChanged) => `${orderId}:${event}` })
+  @OrderlyListener(topics.changed, { group: POINTS_GROUP })
+  async book(@Payload() { orderId, event }: OrderChanged) {
+    if (event !== 'paid' && event !== 'refunded') return undefined;
+    const order = await this.orders.findById(orderId);
+    // An error would hold up the later messages of the queue.
+    if (!order) return Reject(`order ${orderId} was not found`);
+    const amount = order.quantity * POINTS_PER_ITEM;
+    await this.points.add({ orderId, event, customer: order.customer, amount: event === 'paid' ? amount : -amount });
+    return undefined;
   }
 }

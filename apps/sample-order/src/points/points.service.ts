@@ -1,22 +1,20 @@
 import { Injectable } from '@nestjs/common';
-import { eq, sql } from 'drizzle-orm';
+import { eq, sum } from 'drizzle-orm';
 import { Database } from '../database/database.js';
-import { points } from '../database/schema.js';
+import { pointsEntries } from '../database/schema.js';
 
 @Injectable()
 export class PointsService {
   constructor(private readonly database: Database) {}
 
-  /** Not idempotent: each call adds the amount. */
-  async add(customer: string, amount: number): Promise<void> {
-    await this.database.queries
-      .insert(points)
-      .values({ customer, balance: amount })
-      .onConflictDoUpdate({ target: points.customer, set: { balance: sql`${points.balance} + ${amount}` } });
+  /** Does nothing if the order already has an entry for this event. */
+  async add(entry: typeof pointsEntries.$inferInsert): Promise<void> {
+    await this.database.queries.insert(pointsEntries).values(entry).onConflictDoNothing();
   }
 
   async balance(customer: string): Promise<number> {
-    const [row] = await this.database.queries.select().from(points).where(eq(points.customer, customer));
-    return row?.balance ?? 0;
+    const total = sum(pointsEntries.amount);
+    const [row] = await this.database.queries.select({ total }).from(pointsEntries).where(eq(pointsEntries.customer, customer));
+    return Number(row?.total ?? 0);
   }
 }

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { TransactionListener, type RocketMQTransactionListener, type TransactionMessage, type TransactionState } from 'nest-rocketmq';
 import { topics, type OrderReference } from '../orders/order-messages.js';
-import { SHIPMENT } from '../orders/order.js';
+import { REMOTE_TIMEOUT_MS, SHIPMENT } from '../orders/order.js';
 import { OrdersRepository } from '../orders/orders.repository.js';
 import { PaymentProvider } from './payment-provider.js';
 
@@ -20,11 +20,12 @@ export class RefundTransactionListener implements RocketMQTransactionListener<Or
   ) {}
 
   async executeLocalTransaction({ transactionId, payload: { orderId } }: TransactionMessage<OrderReference>): Promise<TransactionState> {
+    const signal = AbortSignal.timeout(REMOTE_TIMEOUT_MS);
     // A customer who tries again need not wait for the check of an earlier request.
     const earlier = await this.orders.claimantOf(orderId);
-    if (earlier !== undefined && earlier !== SHIPMENT) await this.conclude(orderId, earlier, await this.provider.cancel(earlier));
+    if (earlier !== undefined && earlier !== SHIPMENT) await this.conclude(orderId, earlier, await this.provider.cancel(earlier, signal));
     if (!(await this.orders.claim(orderId, transactionId))) return 'rollback';
-    return this.conclude(orderId, transactionId, await this.provider.refund(transactionId, orderId));
+    return this.conclude(orderId, transactionId, await this.provider.refund(transactionId, orderId, signal));
   }
 
   /**
@@ -32,7 +33,7 @@ export class RefundTransactionListener implements RocketMQTransactionListener<Or
    * request could still succeed after this method has returned `rollback`.
    */
   async checkLocalTransaction({ transactionId, payload: { orderId } }: TransactionMessage<OrderReference>): Promise<TransactionState> {
-    return this.conclude(orderId, transactionId, await this.provider.cancel(transactionId));
+    return this.conclude(orderId, transactionId, await this.provider.cancel(transactionId, AbortSignal.timeout(REMOTE_TIMEOUT_MS)));
   }
 
   /** A refund that was made keeps its claim, because the order remains PAID until the message arrives. */

@@ -1,4 +1,6 @@
 import { Controller, HttpCode, Param, Post } from '@nestjs/common';
+import { orderId } from '../orders/order-request.js';
+import { ZodPipe } from '../orders/zod.pipe.js';
 import { RefundsService } from './refunds.service.js';
 
 @Controller('orders')
@@ -7,7 +9,7 @@ export class RefundsController {
 
   @Post(':id/refund')
   @HttpCode(202)
-  async refund(@Param('id') id: string) {
+  async refund(@Param('id', new ZodPipe(orderId)) id: string) {
     return { result: await this.refunds.refund(id) };
   }
 }

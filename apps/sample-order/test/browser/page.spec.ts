@@ -2,13 +2,12 @@ import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
 import { SchedulerRegistry } from '@nestjs/schedule';
 import axe from 'axe-core';
-import { RocketMQListenerRegistry, RocketMQTemplate } from 'nest-rocketmq';
+import { RocketMQDeadLetters, RocketMQListenerRegistry } from 'nest-rocketmq';
 import { RocketMQTesting } from 'nest-rocketmq/testing';
-import { randomUUID } from 'node:crypto';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { launchBrowser } from '../../../../tools/peers/browser.mjs';
-import { topics } from '../../src/orders/order-messages.js';
+import { OrdersService } from '../../src/orders/orders.service.js';
 import { startShop, type Shop } from '../shop.js';
 import { refundAndKill } from './killed-refund.js';
 
@@ -22,7 +21,8 @@ describe('the page of the order service', () => {
 
   beforeAll(async () => {
     // PostgreSQL, because the embedded database needs ten times as long to start.
-    [testing, postgres] = await Promise.all([RocketMQTesting.start(), Postgres.start()]);
+    // The broker checks a transaction only when a test moves its clock.
+    [testing, postgres] = await Promise.all([RocketMQTesting.start({ broker: { transactionTimeOut: 90_000 } }), Postgres.start()]);
     [browser, service] = await Promise.all([launchBrowser(), startShop({ NAMESRV_ADDR: testing.namesrvAddr, DATABASE_URL: postgres.url })]);
     Logger.overrideLogger(false);
     page = await browser.newPage();
@@ -41,17 +41,43 @@ describe('the page of the order service', () => {
     await page.getByLabel('Customer').fill(customer);
     await page.keyboard.press('Enter');
     const card = page.locator('#orders li', { hasText: `for ${customer}` });
-    await card.getByText('confirmed').waitFor();
-    await card.locator('.points', { hasText: '10' }).waitFor();
+    await card.locator('.badge', { hasText: 'confirmed' }).waitFor();
     const events = page.locator('#events li', { hasText: await card.locator('.id').innerText() });
     const press = (name: string) => card.getByRole('button', { name, exact: true }).click();
     return { card, press, event: (hasText: string) => events.filter({ hasText }) };
   }
 
+  const audit = (group: string) => page.locator('#audits li', { hasText: group });
+
+  /** Audits until the group has the state, because a listener may still be at work. */
+  async function audited(group: string, state: string): Promise<void> {
+    while ((await audit(group).locator('.badge').innerText()) !== state) {
+      await Promise.all([page.waitForResponse('**/demo/audit'), page.getByRole('button', { name: 'Audit now' }).click()]);
+      await page.waitForResponse('**/demo/news*');
+    }
+  }
+
   /** Moves the clock of the broker until the page shows the result of its check. */
   async function checked(event: Locator): Promise<void> {
-    while ((await event.count()) === 0) await testing.advance(1000);
+    while ((await event.count()) === 0) await testing.advance(30_000);
   }
+
+  it('shows the audit of the start, and the payment deadline', async () => {
+    await audit('order-refunds').waitFor();
+    expect(await page.locator('#audits .badge').allInnerTexts()).toEqual(Array.from({ length: 5 }, () => 'verified'));
+    await page.getByText('not paid within 30 minutes').waitFor();
+  });
+
+  it('works in more tabs than the browser has connections', async () => {
+    const context = await browser.newContext();
+    const open = async () => {
+      const tab = await context.newPage();
+      await tab.goto(page.url());
+      await tab.getByRole('status').getByText('live').waitFor();
+    };
+    await Promise.all(Array.from({ length: 7 }, open));
+    await context.close();
+  });
 
   it('shows how both kinds of idempotent consumption suppress a duplicate', async () => {
     const { card, press, event } = await place('ada');
@@ -60,42 +86,50 @@ describe('the page of the order service', () => {
     await event('expiring key (weak)').waitFor();
     await page.reload();
     await card.waitFor();
-    expect(await card.locator('.figure').allInnerTexts()).toEqual(['1', '10']);
+    expect(await card.locator('.figure').allInnerTexts()).toEqual(['1', '0']);
   });
 
-  it('shows the audit of each group, on its schedule and on request', async () => {
-    const audit = (group: string) => page.locator('#audits li', { hasText: group });
+  it('shows green only for finished work, and repairs a loss', async () => {
+    await audit('order-confirmation').getByText('outdated').waitFor();
     await service.app.get(SchedulerRegistry).getCronJob('audit').fireOnTick();
-    await page.reload();
-    await audit('order-confirmation').getByText('verified').waitFor();
-    expect(await audit('order-points').innerText()).toContain('its idempotency keys are in memory');
+    await audit('order-confirmation').getByText('2 of 2 handled').waitFor();
     const registry = service.app.get(RocketMQListenerRegistry);
-    await registry.stop('order-shipping');
-    await service.app.get(RocketMQTemplate).send(topics.shipment, { orderId: randomUUID() });
-    await testing.advance(1000);
-    await registry.reset('order-shipping', 'last');
-    await registry.start('order-shipping');
-    await testing.drain({ timeoutMs: 30_000 });
-    await page.getByRole('button', { name: 'Audit now' }).click();
-    await audit('order-shipping').getByText('1 without effect').waitFor();
+    await registry.stop('order-rewards');
+    const card = page.locator('#orders li', { hasText: 'for ada' });
+    await card.getByRole('button', { name: 'Pay', exact: true }).click();
+    await card.locator('.latest', { hasText: 'Order shipped' }).waitFor();
+    await audited('order-rewards', 'unfinished');
+    await registry.reset('order-rewards', 'last');
+    await registry.start('order-rewards');
+    await audited('order-rewards', 'missing');
+    await page.screenshot({ path: 'artifacts/sample-order/missing.png' });
+    await audit('order-rewards').getByRole('button', { name: 'Replay the missing messages' }).click();
+    await card.locator('.points', { hasText: '10' }).waitFor();
+    await audited('order-rewards', 'verified');
   });
 
+  it('warns of a dead letter, and ships nothing when it is resent after a refund', async () => {
+    const { card, press, event } = await place('linus');
+    await press('Pay, carrier refuses');
+    expect(await event('Shipping failed permanently').getByRole('link').getAttribute('href')).toBe(
+      'console/#/dead-letters?group=order-shipping',
+    );
+    await audited('order-shipping', 'dead letter');
+    await card.locator('.points', { hasText: '10' }).waitFor();
+    await press('Refund');
+    await card.locator('.points', { hasText: /^0$/ }).waitFor();
+    await service.app.get(RocketMQDeadLetters).redrive('order-shipping');
+    expect(await event('Nothing was shipped').locator('.badge').innerText()).toBe('skipped');
+  });
+
+  // The tests of the audit come before this one, because an audit leaves out what a broker has stored in the future.
   it('shows a retry, and the second attempt', async () => {
     const { press, event } = await place('grace');
     await press('Pay, carrier is down');
     expect(await event('the carrier is down').locator('.badge').innerText()).toBe('retry');
     await testing.drain({ timeoutMs: 30_000 });
     await testing.advance(11_000);
-    expect(await event('Shipment handled').innerText()).toContain('attempt 2');
-  });
-
-  it('shows a dead letter, with a link to the console', async () => {
-    const { press, event } = await place('linus');
-    await press('Pay, carrier refuses');
-    expect(await event('Shipping failed permanently').getByRole('link').getAttribute('href')).toBe(
-      'console/#/dead-letters?group=order-shipping',
-    );
-    await testing.waitFor('%DLQ%order-shipping');
+    expect(await event('Order shipped').innerText()).toContain('attempt 2');
   });
 
   it('links an order to its story', async () => {
@@ -119,7 +153,7 @@ describe('the page of the order service', () => {
     const before = await stored();
     await page.getByLabel('Customer').fill('twice');
     await button.dblclick({ delay: 70 });
-    await page.locator('#orders li', { hasText: 'for twice' }).getByText('confirmed').waitFor();
+    await page.locator('#orders li', { hasText: 'for twice' }).getByText('Order confirmed').waitFor();
     await button.waitFor();
     expect(await stored()).toBe(before + 1);
 
@@ -130,24 +164,70 @@ describe('the page of the order service', () => {
     expect(await stored()).toBe(before + 2);
   });
 
+  it('places no order for the repetitions of a held key', async () => {
+    await page.getByLabel('Customer').fill(' ');
+    await page.keyboard.down('Enter');
+    await page.getByLabel('Customer').fill('held');
+    await page.evaluate(`document.addEventListener('submit', () => (window.isSubmitted = true))`);
+    await page.keyboard.down('Enter');
+    await page.keyboard.up('Enter');
+    expect(await page.evaluate('window.isSubmitted')).toBeUndefined();
+  });
+
   it('speaks Chinese to a Chinese browser, and switches to English on request', async () => {
     const tab = await browser.newPage({ locale: 'zh-CN', viewport: { width: 1280, height: 900 } });
     await tab.goto(page.url());
-    await tab.locator('#orders li', { hasText: '客户：ada' }).getByText('已确认').waitFor();
+    await tab.locator('#orders li', { hasText: '客户：ada' }).getByText('已发货', { exact: true }).waitFor();
     await tab.screenshot({ path: 'artifacts/sample-order/chinese.png' });
-    const texts = await tab.locator('h1, h2, header p, label, button, dl, .story, .badge, #events .summary').allInnerTexts();
-    expect(texts.filter((text) => !/\p{Script=Han}/u.test(text))).toEqual([]);
+    const texts = await tab
+      .locator('h1, h2, header p, label, button, dl, #deadline, .story, .badge, :is(#events, #audits) .summary')
+      .allTextContents();
+    expect(texts.filter((text) => !/\p{Script=Han}/u.test(text) || /[a-z]+ [a-z]{2}/.test(text))).toEqual([]);
     await tab.getByRole('link', { name: 'English' }).click();
     await tab.getByRole('button', { name: 'Place order' }).waitFor();
     await tab.close();
   });
 
-  it('keeps what users type as text', async () => {
+  it('keeps the result of a button in view on a phone, and passes the chosen language on to the console', async () => {
+    const tab = await browser.newPage({ viewport: { width: 360, height: 640 } });
+    await tab.goto(`${page.url()}?lang=zh`);
+    await tab.getByText('30分钟内').waitFor();
+    const formHeight = async () => (await tab.locator('form').boundingBox())?.height;
+    const before = await formHeight();
+    await tab.getByLabel('客户').fill('小明');
+    await tab.getByRole('button', { name: '下单' }).click();
+    const card = tab.locator('#orders li', { hasText: '小明' });
+    const isInView = async (element: Locator) => {
+      const { y = -1, height = 0 } = (await element.boundingBox()) ?? {};
+      return y >= 0 && y + height <= 641;
+    };
+    expect([await isInView(card.getByText('订单已确认')), await formHeight()]).toEqual([true, before]);
+
+    // The order is cancelled while the request of the button is on its way.
+    await tab.route('**/pay/refusing', async (route) => {
+      await service.app.get(OrdersService).cancelUnpaid((await card.getAttribute('id'))?.replace('order-', '') ?? '');
+      await card.locator('.badge', { hasText: '已取消' }).waitFor();
+      await route.continue();
+    });
+    const button = card.getByRole('button', { name: '支付，承运商拒收' });
+    await button.click();
+    expect([await isInView(card.getByText('请求失败：订单已被取消')), await isInView(button)]).toEqual([true, true]);
+    await tab.screenshot({ path: 'artifacts/sample-order/phone.png' });
+    await tab.getByRole('link', { name: '打开控制台' }).click();
+    await tab.getByRole('link', { name: /主题/ }).first().waitFor({ state: 'attached' });
+    await tab.close();
+  });
+
+  it('keeps what users type as text, and forgets a failed action', async () => {
     const customer = `<img src=x onerror=alert(1)>&?#/${'W'.repeat(60)}`;
     const { card, press, event } = await place(customer);
+    await page.route('**/pay/refusing', (route) => route.abort(), { times: 1 });
+    await press('Pay, carrier refuses');
+    await card.getByText('the service did not respond').waitFor();
     await press('Pay');
-    await event('Shipment handled').waitFor();
+    await event('Order shipped').waitFor();
     expect(await card.getByRole('heading').innerText()).toBe(`1 × book for ${customer}`);
+    expect(await card.locator('.problem').textContent()).toBe('');
     expect(await page.locator('img').count()).toBe(0);
   });
 
@@ -156,13 +236,34 @@ describe('the page of the order service', () => {
     await press('Pay');
     await press('Refund, request is lost');
     await event('has no result').waitFor();
-    await checked(event('check cancelled the refund'));
+    await checked(event('check cancelled request'));
     expect(await card.locator('.badge').innerText()).toBe('shipped');
     await press('Refund, result is lost');
     await event('has no result').nth(1).waitFor();
+    await press('Refund');
+    await event('and another request').waitFor();
+    expect(await card.locator('.problem').textContent()).toBe('');
     await checked(event('check found the refund'));
     await card.locator('.badge', { hasText: 'refunded' }).waitFor();
-    expect(await testing.published('refunds')).toHaveLength(1);
+    expect(await testing.published('refunds')).toHaveLength(2);
+  });
+
+  it('names the lost request that a check cancels after another request has made the refund', async () => {
+    const { card, press, event } = await place('niklaus');
+    await press('Pay');
+    await press('Refund, request is lost');
+    const [lost = ''] = /Request \w+/.exec(await event('has no result').innerText()) ?? [];
+    await press('Refund');
+    await card.locator('.badge', { hasText: 'refunded' }).waitFor();
+    await checked(event(`${lost} was cancelled, and another request made the refund`));
+  });
+
+  it('tells a cancellation from the deadline of a paid order', async () => {
+    const { card } = await place('tony');
+    await testing.drain({ timeoutMs: 30_000 });
+    await testing.advance(1_802_000);
+    await card.getByText('because it was not paid in time').waitFor();
+    await page.locator('#orders li', { hasText: 'for niklaus' }).getByText('nothing to cancel').waitFor();
   });
 
   it.each([
@@ -185,22 +286,31 @@ describe('the page of the order service', () => {
   });
 
   it('completes a refund after kill -9 between the local transaction and its result', async () => {
-    const card = page.locator('#orders li', { hasText: 'for grace' });
+    const card = page.locator('#orders li', { hasText: 'for <img' });
     const orderId = (await card.getAttribute('id'))?.replace('order-', '') ?? '';
     const messages = async () => (await testing.published('refunds')).filter(({ keys }) => keys.includes(orderId));
     const servers = { NAMESRV_ADDR: testing.namesrvAddr, DATABASE_URL: postgres.url };
     await refundAndKill(orderId, servers);
     expect(await messages()).toEqual([]);
-    service = await startShop(servers);
-    await page.goto(await service.app.getUrl());
-    await checked(page.getByText('check found the refund'));
+    service = await startShop({ ...servers, HTTP_PORT: new URL(page.url()).port });
+    await page.getByRole('status').getByText('live').waitFor();
+    expect(await page.getByText('The request failed').count()).toBe(0);
+    await checked(page.locator('#events li', { hasText: orderId.slice(0, 8) }).getByText('check found the refund'));
     await card.locator('.badge', { hasText: 'refunded' }).waitFor();
     expect(await messages()).toHaveLength(1);
   });
 
   it('shows the stored orders after the restart, newest first', async () => {
-    await page.locator('#orders li').nth(7).waitFor();
+    await page.reload();
+    await page.locator('#orders li').nth(9).waitFor();
     const titles = await page.locator('#orders h3').allInnerTexts();
-    expect([titles.length, titles[0], titles.at(-1)]).toEqual([8, '1 × book for edsger', '1 × book for ada']);
+    expect([titles.length, titles[0], titles.at(-1)]).toEqual([10, '1 × book for tony', '1 × book for linus']);
+  });
+
+  it('shows the reason for which an audit could not run', async () => {
+    await testing.stop();
+    await page.getByRole('button', { name: 'Audit now' }).click();
+    await audit('order-refunds').getByText('Original error').click();
+    expect(await audit('order-refunds').innerText()).toMatch(/(not audited|incomplete)[^]*127\.0\.0\.1/);
   });
 });

@@ -59,7 +59,14 @@ async function twoOrders(app: INestApplication): Promise<void> {
     points: await app.get(PointsService).balance(order.customer),
     isReported: reported.includes(paid.id),
   });
-  const expected = JSON.stringify({ histories: [['confirmed', 'cancelled'], ['paid']], points: 20, isReported: true });
+  const expected = JSON.stringify({
+    histories: [
+      ['confirmed', 'cancelled'],
+      ['confirmed', 'paid'],
+    ],
+    points: 10,
+    isReported: true,
+  });
   await eventually(expected, observe, (seen) => refusal !== undefined || JSON.stringify(seen) === expected);
   if (refusal !== undefined) throw refusal;
   await app.get(RefundsService).refund(paid.id);

@@ -8,6 +8,7 @@ import request from 'supertest';
 import { Postgres } from '../../../../libs/rocketmq-core/test/kit/postgres.js';
 import { Database } from '../../src/database/database.js';
 import type { OrderPlaced } from '../../src/orders/order-messages.js';
+import { PointsService } from '../../src/points/points.service.js';
 import { startOrderService } from '../order-service.js';
 import { ordersSuite } from '../orders.suite.js';
 import { startShop } from '../shop.js';
@@ -23,8 +24,22 @@ describe('the order service on PostgreSQL', () => {
 
   it('migrates once when several processes start together', async () => {
     const databases = await Promise.all([1, 2, 3].map(() => Database.postgres(postgres.url)));
-    expect(await databases[0]?.queries.execute('SELECT FROM drizzle.__drizzle_migrations')).toMatchObject({ rowCount: 5 });
+    expect(await databases[0]?.queries.execute('SELECT FROM drizzle.__drizzle_migrations')).toMatchObject({ rowCount: 6 });
     await Promise.all(databases.map((database) => database.onApplicationShutdown()));
+  });
+
+  it('gives the points of earlier payments and refunds their entries', async () => {
+    const old = new pg.Client({ connectionString: postgres.url });
+    await old.connect();
+    await old.query(`DROP TABLE points_entries; DELETE FROM drizzle.__drizzle_migrations WHERE id > 5; INSERT INTO points VALUES ('old', 11110);
+      INSERT INTO orders (id, idempotency_key, customer, sku, quantity, status) SELECT status, status, 'old', 'book', quantity, status
+      FROM (VALUES (1, 'PAID'), (10, 'REFUNDED'), (100, 'CANCELLED'), (1000, 'CONFIRMED')) AS earlier (quantity, status)`);
+    await old.end();
+    const database = await Database.postgres(postgres.url);
+    const points = new PointsService(database);
+    // The new group also gets the changes that the broker still has.
+    for (const orderId of ['PAID', 'REFUNDED']) await points.add({ orderId, event: 'paid', customer: 'old', amount: 70 });
+    expect(await points.balance('old').finally(() => database.onApplicationShutdown())).toBe(10);
   });
 
   describe('by URL', () => {

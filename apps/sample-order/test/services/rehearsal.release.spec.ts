@@ -9,7 +9,6 @@ import { OrderConfirmationListener } from '../../src/orders/order-confirmation.l
 import { OrderShippingListener } from '../../src/orders/order-shipping.listener.js';
 import type { OrderStatus } from '../../src/orders/order.js';
 import { OrdersRepository } from '../../src/orders/orders.repository.js';
-import { PointsListener } from '../../src/points/points.listener.js';
 import { expectedResult, paidAndUnpaid, scenarioSettings } from '../rehearsal-scenario.js';
 import { withSettings } from '../shop.js';
 import { empty } from '../test-database.js';
@@ -60,7 +59,6 @@ describe('the rehearsal of the order service', () => {
 
   it.each<[string, Type]>([
     ['confirm', OrderConfirmationListener],
-    ['award', PointsListener],
     ['ship', OrderShippingListener],
   ])(
     'reports %s without @Idempotent',
@@ -86,7 +84,7 @@ describe('the rehearsal of the order service', () => {
         removeCondition('CONFIRMED');
         // The payment can overtake the confirmation even without a fault. If it does so in every run, the result is wrong each time.
         const rehearsal = rehearseAt('OrderConfirmationListener.confirm').then(({ result }) => expect(result).toEqual(expectedResult));
-        await expect(rehearsal).rejects.toThrow(/cancelled|can be refunded only|refund was declined/i);
+        await expect(rehearsal).rejects.toThrow(/cancelled|can be refunded only|declined the refund/i);
       },
       TIMEOUT_MS,
     );
@@ -96,7 +94,7 @@ describe('the rehearsal of the order service', () => {
     async () => {
       removeCondition('CANCELLED');
       // The reminder then cancels the paid order, which can no longer be refunded.
-      await expect(rehearseAt('OrderConfirmationListener.cancelUnpaid')).rejects.toThrow('the refund was declined');
+      await expect(rehearseAt('OrderConfirmationListener.cancelUnpaid')).rejects.toThrow('declined the refund');
     },
     TIMEOUT_MS,
   );

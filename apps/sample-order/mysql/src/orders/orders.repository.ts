@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { Equal, In, IsNull, Or, type Repository } from 'typeorm';
 import { OrderHistoryEntity } from './order-history.entity.js';
 import { OrderEntity } from './order.entity.js';
-import type { NewOrder, Order, OrderStatus } from './order.js';
+import type { NewOrder, Order, OrderStatus, Shipping } from './order.js';
 
 const hashOf = (key: string) => createHash('sha256').update(key).digest('hex');
 
@@ -54,13 +54,8 @@ export class OrdersRepository {
   }
 
   /** Also releases the claim of the shipment. */
-  async markShipped(id: string): Promise<void> {
-    await this.orders.update({ id }, { shipping: 'SHIPPED', claimedBy: null });
-  }
-
-  /** Does nothing if the order has been shipped in the meantime. */
-  async markRefused(id: string): Promise<void> {
-    await this.orders.update({ id, shipping: IsNull() }, { shipping: 'REFUSED' });
+  async recordShipping(id: string, shipping: Shipping): Promise<void> {
+    await this.orders.update({ id }, { shipping, claimedBy: null });
   }
 
   /** Does nothing if the order already has this event. */

@@ -1,19 +1,18 @@
 import { Injectable } from '@nestjs/common';
 import { InjectRepository } from '@nestjs/typeorm';
 import type { Repository } from 'typeorm';
-import { PointsEntity } from './points.entity.js';
+import { PointsEntryEntity } from './points-entry.entity.js';
 
 @Injectable()
 export class PointsService {
-  constructor(@InjectRepository(PointsEntity) private readonly points: Repository<PointsEntity>) {}
+  constructor(@InjectRepository(PointsEntryEntity) private readonly entries: Repository<PointsEntryEntity>) {}
 
-  /** Not idempotent: each call adds the amount. TypeORM's `upsert` can only overwrite a value, so this is SQL. */
-  async add(customer: string, amount: number): Promise<void> {
-    const statement = 'INSERT INTO points (customer, balance) VALUES (?, ?) ON DUPLICATE KEY UPDATE balance = balance + ?';
-    await this.points.query(statement, [customer, amount, amount]);
+  /** Does nothing if the order already has an entry for this event. */
+  async add(entry: PointsEntryEntity): Promise<void> {
+    await this.entries.createQueryBuilder().insert().values(entry).orIgnore().updateEntity(false).execute();
   }
 
   async balance(customer: string): Promise<number> {
-    return (await this.points.findOneBy({ customer }))?.balance ?? 0;
+    return (await this.entries.sum('amount', { customer })) ?? 0;
   }
 }
