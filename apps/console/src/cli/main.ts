@@ -18,7 +18,8 @@ function onSignal(signal: NodeJS.Signals): void {
 /** Node 22 and later can keep compiled code. Its default folder is not used, because other users could put code there. */
 function keepCompiledCode(): void {
   const { HOME: home } = process.env;
-  if (home && 'enableCompileCache' in module) module.enableCompileCache(`${home}/.cache/rocketmq`);
+  const { enableCompileCache } = module as { enableCompileCache?: (folder: string) => unknown };
+  if (home) enableCompileCache?.(`${home}/.cache/rocketmq`);
 }
 
 async function runCommand(): Promise<void> {

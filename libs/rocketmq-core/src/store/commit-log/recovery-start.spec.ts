@@ -48,11 +48,11 @@ describe('where recovery starts to read', () => {
   };
 
   it.each([
-    ['at the start of the segment when the checkpoint is near it', 10, 40, false, true],
-    ['at the checkpoint when that is far', 60, 80, true, true],
-    ['at the checkpoint when nothing was stored since', 60, 60, true, true],
-    ['at the checkpoint after a clean shutdown too', 60, 60, true, false],
-  ])('%s', async (_, checkpointed, count, isSkipped, isKilled) => {
+    { where: 'at the start of the segment when the checkpoint is near it', checkpointed: 10, count: 40, isSkipped: false, isKilled: true },
+    { where: 'at the checkpoint when that is far', checkpointed: 60, count: 80, isSkipped: true, isKilled: true },
+    { where: 'at the checkpoint when nothing was stored since', checkpointed: 60, count: 60, isSkipped: true, isKilled: true },
+    { where: 'at the checkpoint after a clean shutdown too', checkpointed: 60, count: 60, isSkipped: true, isKilled: false },
+  ])('$where', async ({ checkpointed, count, isSkipped, isKilled }) => {
     const { store, checkpoint, firstRead } = await reopened(checkpointed, count, isKilled);
     expect(firstRead?.position).toBe(isSkipped ? checkpoint : 0);
     expect(await numbersIn(store, count)).toEqual([...Array(count).keys()]);
