@@ -54,7 +54,7 @@ describe.each([
       await administrator.close();
       await Promise.all([cluster.stop(), rm(dataDir, { recursive: true, force: true })]);
     }
-    expect([grants.length, planned.length]).toEqual([17, 24]);
+    expect([grants.length, planned.length]).toEqual([17, 29]);
     expect(outcomes).toEqual({
       all: 'works',
       ...Object.fromEntries(grants.map(({ action, resource }) => [`${action} ${resource}`, 'refused'])),

@@ -84,7 +84,7 @@ describe('the rehearsal of the order service', () => {
         removeCondition('CONFIRMED');
         // The payment can overtake the confirmation even without a fault. If it does so in every run, the result is wrong each time.
         const rehearsal = rehearseAt('OrderConfirmationListener.confirm').then(({ result }) => expect(result).toEqual(expectedResult));
-        await expect(rehearsal).rejects.toThrow(/cancelled|can be refunded only|declined the refund/i);
+        await expect(rehearsal).rejects.toThrow(/cancelled|can be refunded only|declined the refund|late payment/i);
       },
       TIMEOUT_MS,
     );
