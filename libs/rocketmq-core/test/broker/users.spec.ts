@@ -147,7 +147,12 @@ describe('the users of a broker', () => {
   });
 
   it('are locked out of a broker without a super user until the settings name a new one', async () => {
+    await expect(adminAs(boss).users.delete('boss', here())).rejects.toEqual(refusal(ResponseCode.INVALID_PARAMETER));
+    await fixture.stop();
+    await fixture.start({ ...on, authenticationEnabled: false, authorizationEnabled: false });
     await adminAs(boss).users.delete('boss', here());
+    await fixture.stop();
+    await fixture.start(on);
     await expect(adminAs(boss).users.list(fixture.broker.address)).rejects.toEqual(refusal(ResponseCode.NO_PERMISSION));
     await fixture.stop();
     await fixture.start({ ...on, initAuthenticationUser: JSON.stringify({ username: 'rescue', password: 'secret-of-rescue' }) });
@@ -162,7 +167,7 @@ describe('the users of a broker', () => {
       [
         users.create({ username: 'deputy', password: 'secret' }, here()),
         users.create({ username: 'x' }, here()),
-        users.create({ username: ' ', password: 'secret' }, here()),
+        users.create({ username: '', password: 'secret' }, here()),
         users.create({ username: 'x', password: 'secret', userType: 'Supr' as 'Super' }, here()),
         users.update({ username: 'x', password: 'secret' }, here()),
         acls.put('x', [cluster], here()),

@@ -15,7 +15,7 @@ import {
   printPermissionQuestions,
   type UserInfo,
 } from '../../protocol/index.js';
-import { isNoPermission } from '../errors.js';
+import { InvalidInput, isNoPermission } from '../errors.js';
 import { sendEmptyHeartbeat } from '../instance/empty-heartbeat.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
 import { REPEAT_THERE } from './broker-scope.js';
@@ -39,13 +39,21 @@ interface UserReading extends AdminCallLimits {
 const withOmission = ({ omitPasswords, ...limits }: UserReading) =>
   omitPasswords === true ? { ...limits, ext: new Map([[OMIT_PASSWORDS, 'true']]) } : limits;
 
+/** Clients and the console trim both keys before they sign, so nobody could log in with such a value. @throws InvalidInput */
+function assertTrimmed(field: 'username' | 'password', value: string | undefined): void {
+  if (typeof value === 'string' && value !== value.trim())
+    throw new InvalidInput(field, `the ${field} begins or ends with a space, so the user could not log in: remove the space`);
+}
+
 /** Manages users. As Java: the user part of DefaultMQAdminExt. */
 export class UserAdmin {
   constructor(private readonly call: AdminCall) {}
 
-  /** Creates a user on every broker of the target. @throws CallRefused when it exists, OperationFailed */
+  /** Creates a user on every broker of the target. @throws InvalidInput, CallRefused when it exists, OperationFailed */
   async create(user: UserSettings, target: AdminTarget = 'all', limits: AdminCallLimits = {}): Promise<void> {
     const { username } = user;
+    assertTrimmed('username', username);
+    assertTrimmed('password', user.password);
     await this.call.change(
       target,
       limits,
@@ -54,9 +62,10 @@ export class UserAdmin {
     );
   }
 
-  /** Changes the given fields on every broker of the target. @throws CallRefused when there is no such user, OperationFailed */
+  /** Changes the given fields on every broker of the target. @throws InvalidInput, CallRefused when there is no such user, OperationFailed */
   async update(user: UserSettings, target: AdminTarget = 'all', limits: AdminCallLimits = {}): Promise<void> {
     const { username } = user;
+    assertTrimmed('password', user.password);
     await this.call.change(target, limits, (address) =>
       this.call.broker(address, AuthUpdateUser, { username }, { ...limits, body: encodeUserInfo(user) }),
     );
