@@ -100,6 +100,45 @@ describe('rocketmq serve', () => {
     expect(await (await connect()).client.admin().cluster.kv('ORDER_TOPIC_CONFIG', 'orders')).toBe('broker-a:4');
   });
 
+  it('lets a resend continue at once after a restart has interrupted it', async () => {
+    const first = await start([]);
+    const { client, producer } = await connect();
+    for (const body of ['1', '2', '3']) await producer.send({ topic: 'orders', body });
+    const subscriptions = new Map([['orders', '*']]);
+    const onMessage = () => ({ deadLetter: true }) as const;
+    await client.pushConsumer({ group: 'billing', subscriptions, consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET', onMessage }).start();
+    await eventually(
+      '3 dead letters',
+      () => client.deadLetters().list(['billing']),
+      ([count]) => count?.pending === 3,
+    );
+    await client.shutdown();
+    const api = new ApiClient(first.console);
+    await api.call('POST resend', { group: 'billing', ratePerSecond: 0.001 });
+    await eventually(
+      'a resent letter',
+      () => api.call('GET resends'),
+      ({ jobs }) => jobs[0]?.resent === 1,
+    );
+    await first.stop();
+    await start([]);
+    expect(await (await connect()).client.deadLetters().redrive('billing')).toMatchObject({ redriven: 2, ended: 'all' });
+  });
+
+  it('keeps an administrator beside the user of the servers, and refuses keys with which nobody could log in', async () => {
+    await start(USERS);
+    const { users } = (await connect({ credentials: { accessKey: 'admin', secretKey: 'admin-secret' } })).client.admin();
+    const refusal = 'admin is the last administrator';
+    await expect(users.delete('admin')).rejects.toThrow(refusal);
+    await expect(users.update({ username: 'admin', userType: 'Normal' })).rejects.toThrow(refusal);
+    await expect(users.create({ username: 'ann ', password: 'secret' })).rejects.toThrow('the username begins or ends with a space');
+    await expect(users.update({ username: 'admin', password: ' secret' })).rejects.toThrow('the password begins or ends with a space');
+    await users.create({ username: 'ann', password: 'two words', userType: 'Super', userStatus: 'disable' });
+    await expect(users.update({ username: 'admin', userStatus: 'disable' })).rejects.toThrow(refusal);
+    await users.update({ username: 'ann', userStatus: 'enable' });
+    await users.delete('admin');
+  });
+
   it('writes a store that rocketmq-broker opens', async () => {
     const served = await start([]);
     const { client, producer } = await connect();

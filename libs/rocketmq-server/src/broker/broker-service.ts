@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createBroker, type BrokerOptions } from 'rocketmq-core/broker';
 import { createSystemNetwork, type Network } from 'rocketmq-core/internal/remoting';
 import { messageOf } from 'rocketmq-core/internal/base';
@@ -25,6 +26,8 @@ export const STOP_TIMEOUT_MS = 5000;
 
 /** Lets tests replace the disk, the clock and other ports. */
 export type BrokerRuntime = Omit<BrokerOptions, 'config' | 'logger'>;
+
+const CONSOLE_GRACE_MS = 1000;
 
 export interface RunningConsole {
   readonly url: string;
@@ -99,11 +102,14 @@ class BrokerService implements Service {
   }
 
   async stop(deadlineMs: number): Promise<void> {
-    // The broker does not wait for the console, and an error of the console does not cut the broker's last flush short.
+    // An error of the console does not cut the broker's last flush short.
     const consoleClosed = this.console
       ?.close()
       .catch((error: unknown) => this.logger.log('warn', 'failed to close the console', { error: messageOf(error) }));
-    await this.host.stop(deadlineMs);
+    // A resend needs the broker to release its lock, which would otherwise keep out the next resend for a minute.
+    const graceMs = consoleClosed === undefined ? 0 : Math.min(CONSOLE_GRACE_MS, deadlineMs / 4);
+    if (graceMs > 0) await Promise.race([consoleClosed, once(AbortSignal.timeout(Math.ceil(graceMs)), 'abort')]);
+    await this.host.stop(deadlineMs - graceMs);
     await consoleClosed;
     await this.management?.close();
   }
