@@ -41,7 +41,7 @@ export class RedriveLock {
       if (locked.length < queues.length)
         throw new OperationFailed(
           'refused',
-          `dead letters in ${queues[0]?.topic} are already being redriven, dismissed or copied by the broker: try again when that operation has finished`,
+          `dead letters in ${queues[0]?.topic} are already being redriven, dismissed or copied by the broker: try again when that operation has finished. If it was interrupted, its lock expires within a minute`,
         );
     }
     this.renewedMs = clock.monotonic();
