@@ -25,6 +25,8 @@ export const errorStatus = {
   unsupported: 501,
   'namesrv-unreachable': 503,
   'broker-unreachable': 503,
+  /** The brokers are running, but accept no messages. The message has the cause and its remedy. */
+  'not-accepting': 503,
   'outbox-unreachable': 503,
   'shutting-down': 503,
 } as const;

@@ -49,6 +49,8 @@ interface GroupMember extends ClientRow {
   readonly subscriptions?: readonly Subscription[];
   /** How often it retries a failed message; `group` if the group's setting applies. Missing when the consumer does not report it. */
   readonly retryLimit?: number | 'group';
+  /** Set if the consumer has `maxReconsumeTimes`. A number in `retryLimit` is otherwise the default of its client. */
+  readonly hasOwnRetryLimit?: true;
 }
 
 export interface GroupDetail extends PartialResult {
@@ -78,6 +80,10 @@ export interface ResetPreview extends PartialResult {
   readonly repeated: number;
   /** Messages that the group will never consume. */
   readonly skipped: number;
+  /** Whether the reset is refused, because it would both repeat and skip messages and has no `direction`. */
+  readonly needsDirection: boolean;
+  /** The group's retries that are still delivered although the reset skips. */
+  readonly waitingRetries: number | 'unknown';
   /** Set if the chosen time lies before the oldest message: retention has deleted the messages from before this later time. */
   readonly expiredBefore?: number | undefined;
 }

@@ -27,7 +27,14 @@ const topicSettings = topic.extend({
   /** Default: all brokers for a new topic, its brokers for an existing one. */
   brokerNames: z.array(text).min(1).max(256).optional(),
 });
-const reset = group.extend({ topic: topicName, to: z.union([z.enum(['first', 'last']), time]), brokerName: text.optional() });
+const groupSettings = group.extend({ consumeEnable: z.boolean().optional(), retryMaxTimes: integer(0, 1000).optional() });
+const reset = group.extend({
+  topic: topicName,
+  to: z.union([z.enum(['first', 'last']), time]),
+  brokerName: text.optional(),
+  /** Required if the reset would move some queues back and others forward. */
+  direction: z.enum(['backward', 'forward', 'both']).optional(),
+});
 
 /** A message must meet all conditions. `text` is searched in the body; `begin` and `end` limit the store time. */
 const filter = z
@@ -44,9 +51,9 @@ const letterSelection = letterFilter.extend({
     .optional(),
 });
 const paging = { limit: integer(1, 500).default(50), cursor: z.string().max(12_000).optional() };
-/** Marks as text the numbers that a spreadsheet would round or shorten. */
 /** Also deletes pending messages. */
 const forced = { force: filter.shape.ignoreCase };
+/** Marks as text the numbers that a spreadsheet would round or shorten. */
 const csvFormat = { spreadsheet: filter.shape.ignoreCase };
 const outboxSelection = topic.extend({ ids: z.array(z.guid()).min(1).max(100) });
 
@@ -81,7 +88,8 @@ export const inputs = {
   'GET groups': none,
   'GET group': group,
   'GET group/lag': group,
-  'PUT group': group.extend({ consumeEnable: z.boolean().optional(), retryMaxTimes: integer(0, 1000).optional() }),
+  'POST group': groupSettings,
+  'PUT group': groupSettings,
   /** Also deletes the offsets. */
   'DELETE group': group.extend(forced),
   'GET group/reset': reset,
@@ -91,8 +99,8 @@ export const inputs = {
 
   'GET messages': filter.extend({ topic: topicName, ...paging }),
   'GET messages.csv': filter.extend({ topic: topicName, ...csvFormat }),
-  /** In all topics of applications, and in their dead letters. */
-  'GET messages/find': z.strictObject({ idOrKey: text }),
+  /** In `topic`, or else in all topics of applications and in their dead letters. */
+  'GET messages/find': z.strictObject({ idOrKey: text, topic: topicName.optional() }),
   /** `handledAt` is an additional time after which to look for effects, on brokers that do not index them. */
   'GET story': z.strictObject({ idOrKey: text, handledAt: time.optional() }),
   'GET message': place,
@@ -115,7 +123,11 @@ export const inputs = {
   'GET dead-letters': letterFilter.extend({ ...letterState, ...paging }),
   'GET dead-letters.csv': letterFilter.extend({ ...letterState, ...csvFormat }),
   'GET dead-letters/reasons': group.extend(letterState),
-  'POST dead-letters/dismiss': letterSelection,
+  'GET dead-letters/pending': letterFilter,
+  /** With `counted`, the response of `GET dead-letters/pending` for the same filter, only those letters are dismissed. */
+  'POST dead-letters/dismiss': letterSelection.extend({
+    counted: z.strictObject({ count: integer(0), ends: z.array(place.omit({ topic: true })).max(10_000) }).optional(),
+  }),
   'POST dead-letters/restore': letterSelection,
   'GET resends': none,
   'POST resend': letterSelection.extend({

@@ -28,8 +28,10 @@ export interface MessageRow {
 }
 
 export interface FoundRow extends MessageRow {
-  /** Set while the message waits for its delay. Its `place` is then in a system topic. `dueAt` is missing for a delay level. */
+  /** Set for a delayed message, whose `place` is in a system topic. `dueAt` is missing if the broker's delay levels could not be read. */
   readonly delay?: { readonly dueAt?: number };
+  /** Set for the message of a transaction, whose `place` is in a system topic. */
+  readonly isInTransaction?: true;
 }
 
 /** Messages, the newest first. A search reads a limited number of messages, so an empty page may have a next one. */
@@ -58,7 +60,7 @@ export interface MessageFailure extends LetterStatus {
   readonly reason?: string;
 }
 
-export interface MessageDetail extends MessageRow {
+export interface MessageDetail extends FoundRow {
   readonly failure?: MessageFailure;
   readonly bodyBase64: string;
   readonly properties: readonly (readonly [name: string, value: string])[];

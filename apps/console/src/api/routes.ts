@@ -11,6 +11,7 @@ import type {
   FoundRow,
   MessageDetail,
   MessagePage,
+  MessagePlace,
   MessageTrack,
   ReasonList,
   ResendJob,
@@ -55,6 +56,8 @@ interface Outputs {
   'GET dead-letters': MessagePage<DeadLetterRow>;
   'GET dead-letters.csv': string;
   'GET dead-letters/reasons': ReasonList;
+  /** `ends` has the place after the last counted letter of each queue. */
+  'GET dead-letters/pending': PartialResult & { readonly count: number; readonly ends: Omit<MessagePlace, 'topic'>[] };
   'POST dead-letters/dismiss': { readonly changed: number };
   'POST dead-letters/restore': { readonly changed: number };
   'GET resends': { readonly jobs: readonly ResendJob[] };

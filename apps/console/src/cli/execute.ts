@@ -52,7 +52,7 @@ async function runOnce(command: CommandDefinition, values: Values, session: Sess
   if (command.stopsGracefully !== true) session.signal.throwIfAborted();
   const hasOnlyFailures = session.hasFailures && Array.isArray(report) && report.length === 0;
   if (hasOnlyFailures) session.output.printProblems(session.problems);
-  else await session.output.print(report, session.problems);
+  else await session.output.print(report, session.problems, command.emptyNote);
 }
 
 /** People watch a cluster during restarts and fail-overs, so a server that is away does not end the loop. */

@@ -41,6 +41,22 @@ export function failureOf(error: unknown): Failure {
   return { code: code ?? (reason === 'refused' ? 'refused' : 'broker-unreachable'), message };
 }
 
+/** What our brokers and Apache's say when they deny a request to its sender. */
+const DENIAL =
+  /has no permission|only a super user|super ?user can only|signature failed|is not signed|AccessKey or SecretKey|authenticated user|^User:\S+ is (disabled|not found)|updateBrokerConfigEnable=false/i;
+
+/**
+ * For changes of users, policies and settings. Brokers answer NO_PERMISSION also when such a change is invalid, so only the remark tells a typing
+ * mistake from a missing permission.
+ */
+export function rethrowAsInputError(error: unknown): never {
+  if (!isCallRefused(error) || error.remark === undefined) throw error;
+  const { responseCode, remark } = error;
+  const isMistake = responseCode === ResponseCode.INVALID_PARAMETER || (isNoPermission(error) && !DENIAL.test(remark));
+  if (!isMistake) throw error;
+  throw new ApiError(/already exists$|is existed/.test(remark) ? 'already-exists' : 'invalid-input', remark);
+}
+
 export const problemOf = (source: string, error: unknown): Problem => ({ source, ...failureOf(error) });
 
 const noticeCodes = { denied: 'no-permission', truncated: 'truncated', assumed: 'assumed', stopped: 'broker-unreachable' } as const;

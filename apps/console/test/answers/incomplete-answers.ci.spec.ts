@@ -83,6 +83,7 @@ const table: readonly Row[] = [
   ['GET dead-letter-groups', 'notice', 'whole', 'notice'],
   ['GET dead-letters?group=billing', 'notice', 'more', 'notice'],
   ['GET dead-letters.csv?group=billing', 'error', 'whole', 'error'],
+  ['GET dead-letters/pending?group=billing', 'error', 'whole', 'error'],
   ['GET dead-letters/reasons?group=billing', 'notice', 'notice', 'notice'],
   ['GET resends', 'whole', 'whole', 'whole'],
   ['GET delayed', 'notice', 'notice', 'notice'],
@@ -123,7 +124,11 @@ async function commandAnswer(line: string): Promise<Answer> {
   const output = documentsIn(stdout);
   const printed = [...output, ...stderr.split('\n').flatMap(documentsIn)] as Partial<PartialResult>[];
   const problems = printed.flatMap((document) => document.problems ?? []);
-  return { output, problems, ...(problems.length === 0 && (code !== 0 || /^rocketmq: (?!no results)/m.test(stderr)) && { error: stderr }) };
+  return {
+    output,
+    problems,
+    ...(problems.length === 0 && (code !== 0 || /^rocketmq: (?!no results|no problems were found)/m.test(stderr)) && { error: stderr }),
+  };
 }
 
 async function routeAnswer(path: string): Promise<Answer> {

@@ -67,7 +67,7 @@ export function pagesSuite(server: ClusterKind): void {
 
     await viewer.click('Send message');
     await viewer.click('Add property');
-    await viewer.submit({ Body: '发票', Tag: 'issued', Keys: 'a, b', Name: 'tenant', Value: 'acme' });
+    await viewer.submit({ Body: '发票', Tag: 'issued', Keys: 'a b', Name: 'tenant', Value: 'acme' });
     await viewer.seesColumn('Queues', 'Messages', ['1']);
     const sent = (await traffic.admin.messages.browse('invoices')).items[0]!;
     expect([sent.body.toString(), sent.tags, sent.keys, sent.properties.get('tenant')]).toEqual(['发票', 'issued', ['a', 'b'], 'acme']);

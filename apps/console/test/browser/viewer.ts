@@ -1,13 +1,14 @@
 import axe from 'axe-core';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
+import type { Browser, BrowserContext, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { eventually } from 'rocketmq-core/internal/testing';
 
 export const webRoot = fileURLToPath(new URL('../../dist/web', import.meta.url));
 const screenshots = fileURLToPath(new URL('../../../../artifacts/console/', import.meta.url));
 const timeoutMs = 60_000;
 const exact = true;
+const defaults = { viewport: { width: 1366, height: 860 }, locale: 'en-US', timezoneId: 'Asia/Shanghai', reducedMotion: 'reduce' } as const;
 
 /** Repeats a read until it returns `expected`. */
 export async function expectSoon<T>(read: () => Promise<T>, expected: T): Promise<void> {
@@ -36,8 +37,16 @@ export class Viewer {
   }
 
   static async start(browser: Browser, url: string, options: BrowserContextOptions = {}): Promise<Viewer> {
-    const defaults = { viewport: { width: 1366, height: 860 }, locale: 'en-US', timezoneId: 'Asia/Shanghai' };
-    return new Viewer(await browser.newPage({ ...defaults, reducedMotion: 'reduce', ...options }), url);
+    return new Viewer(await browser.newPage({ ...defaults, ...options }), url);
+  }
+
+  /** For several tabs that share their cookies. */
+  static newContext(browser: Browser, options: BrowserContextOptions): Promise<BrowserContext> {
+    return browser.newContext({ ...defaults, ...options });
+  }
+
+  static async inTabOf(context: BrowserContext, url: string): Promise<Viewer> {
+    return new Viewer(await context.newPage(), url);
   }
 
   async open(view: string): Promise<void> {

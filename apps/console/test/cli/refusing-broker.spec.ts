@@ -2,6 +2,7 @@ import { Broker, type BrokerConfig } from 'rocketmq-core/broker';
 import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
 import { eventually, freeListenPort, MemoryFileSystem } from 'rocketmq-core/internal/testing';
+import { translateCause } from '../../web/src/i18n/causes-zh.js';
 import { jsonRows, runLine } from './terminal.js';
 
 const SEGMENT_SIZE = 1 << 16;
@@ -38,6 +39,8 @@ async function problemsEnd(): Promise<void> {
 
 async function expectProblem(text: RegExp): Promise<void> {
   expect(await problems()).toEqual([{ kind: 'not-accepting', text: expect.stringMatching(text) as unknown }]);
+  // The page finds the translation by the words of the cause.
+  for (const { refusal } of (await client.admin().cluster.status()).items) if (refusal) expect(translateCause(refusal)).toMatch(/请/);
 }
 
 beforeEach(async () => {
@@ -146,6 +149,16 @@ describe('a broker that refuses messages', () => {
     expect(await problems()).toEqual([]);
     await broker.stop(1000);
     await expectProblem(/^broker-a is not running. Find the cause in its log/);
+  });
+
+  it('is reported from wipeWritePerm until addWritePerm, after which the command says that all is well', async () => {
+    await startBroker();
+    await startBroker({ brokerName: 'broker-b' });
+    const env = { NAMESRV_ADDR: namesrvAddr };
+    await runLine('wipeWritePerm -b broker-b', { env });
+    await expectProblem(/^the master of broker-b .* wipeWritePerm. Run "rocketmq addWritePerm -b broker-b"/);
+    await runLine('addWritePerm -b broker-b', { env });
+    expect(await runLine('problems', { env })).toMatchObject({ code: 0, stdout: '', stderr: 'rocketmq: no problems were found\n' });
   });
 
   it.each([

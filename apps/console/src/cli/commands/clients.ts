@@ -123,6 +123,7 @@ const problems = defineCommand({
   summary:
     'List brokers that refuse messages, the problems that running applications report through their consumers, kept and deleted backlogs, undecided and abandoned transactions, and incomplete or waiting replicas',
   options: { consumerGroup: optional('g', name, 'ask only the consumers of this group') },
+  emptyNote: 'no problems were found',
   async run({ consumerGroup }, session) {
     const { catalog } = session.admin;
     const all = async () => session.itemsOf(await catalog.groups()).flatMap(({ group, isSystem }) => (isSystem ? [] : [group]));

@@ -25,6 +25,8 @@ export interface CommandDefinition<O extends OptionDefinitions = OptionDefinitio
   readonly refusesOverrides?: readonly string[];
   /** Without `--json`, each of many reports is one line with these fields instead of a paragraph. */
   readonly lineFields?: readonly string[];
+  /** The note for an empty list. Default: `no results`. */
+  readonly emptyNote?: string;
   /** @returns one report, or many that are printed as they come */
   run(values: ValuesOf<O>, session: Session): Promise<Report> | AsyncIterable<Report>;
 }

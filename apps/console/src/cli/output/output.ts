@@ -26,12 +26,12 @@ export class Output {
   }
 
   /** Prints the only result of a command. In JSON, an object gains the field `problems` if there are any. */
-  async print(report: Report, problems: readonly Problem[] = []): Promise<void> {
+  async print(report: Report, problems: readonly Problem[] = [], emptyNote = 'no results'): Promise<void> {
     const hasFields = this.isJson && problems.length > 0 && !(Symbol.iterator in report || report instanceof LargeList);
     if (report instanceof LargeList) await this.printLarge(report);
     else {
       const lines = this.isJson ? [printableJson(hasFields ? { problems, ...report } : report, 2)] : this.linesOf(report);
-      if (lines.length === 0) this.note('no results');
+      if (lines.length === 0) this.note(emptyNote);
       await this.write(lines);
     }
     if (!hasFields) this.printProblems(problems);

@@ -63,7 +63,8 @@ export class BrokerMonitor {
   rows(): Promise<BrokerRow[]> {
     return this.cache.read('broker statistics', async () => {
       const nodes = await this.registered();
-      const rows = [...(await this.missingRows(nodes)), ...(await Promise.all(nodes.map((node) => this.rowOf(node))))];
+      const [missing, closed] = await Promise.all([this.missingRows(nodes), this.cluster.closedBrokers(LIMITS)]);
+      const rows = [...missing, ...(await Promise.all(nodes.map((node) => this.rowOf(node, closed))))];
       return rows.sort((a, b) => a.brokerName.localeCompare(b.brokerName) || a.brokerId - b.brokerId);
     });
   }
@@ -133,9 +134,9 @@ export class BrokerMonitor {
     if (predecessor !== undefined) this.seen.delete(predecessor.node.address);
   }
 
-  private async rowOf(node: BrokerNode): Promise<BrokerRow> {
+  private async rowOf(node: BrokerNode, closed: ReadonlySet<string>): Promise<BrokerRow> {
     try {
-      const reported = await this.cluster.figures(node.address, LIMITS);
+      const reported = await this.cluster.figuresOfNode(node, closed, LIMITS);
       const storeProblem = reported.all.get('storeSuspect') ?? '';
       const figures = {
         version: reported.version,

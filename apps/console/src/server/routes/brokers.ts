@@ -1,3 +1,4 @@
+import { rethrowAsInputError } from '../api-error.js';
 import type { Handlers } from './handlers.js';
 
 const sorted = (rows: ReadonlyMap<string, string>) => [...rows].sort(([a], [b]) => a.localeCompare(b));
@@ -16,6 +17,6 @@ export const brokerHandlers = {
 
   async 'PUT setting'({ address, name, value }, { admin, brokers }) {
     await brokers.assertRegistered(address);
-    await admin.cluster.updateBrokerConfig(address, { [name]: value });
+    await admin.cluster.updateBrokerConfig(address, { [name]: value }).catch(rethrowAsInputError);
   },
 } satisfies Partial<Handlers>;

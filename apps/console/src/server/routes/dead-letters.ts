@@ -41,13 +41,11 @@ export async function letterCounts(view: ClusterView) {
   return { ...counts, failures: [...listed.failures, ...counts.failures] };
 }
 
-const changeState =
-  (action: 'dismiss' | 'restore') =>
-  async ({ group, places, ignoreCase, ...filter }: ParsedInput<'POST dead-letters/dismiss'>, { client }: ClusterView) => {
-    // Without a condition, no letter has to be read.
-    const select = Object.keys(filter).length > 0 ? letterMatcher({ ...filter, ignoreCase }) : undefined;
-    return { changed: await client.deadLetters()[action](group, { places, select }) };
-  };
+/** Without a condition, no letter has to be read. */
+const selectionOf = ({ places, ignoreCase, ...filter }: Omit<ParsedInput<'POST dead-letters/restore'>, 'group'>) => ({
+  places,
+  select: Object.keys(filter).length > 0 ? letterMatcher({ ...filter, ignoreCase }) : undefined,
+});
 
 export const deadLetterHandlers = {
   async 'GET dead-letter-groups'(_, view) {
@@ -66,9 +64,20 @@ export const deadLetterHandlers = {
     return { reasons, scanned: page.scanned, truncated, problems: [...problemsOf(page), ...cut] };
   },
 
-  'POST dead-letters/dismiss': changeState('dismiss'),
+  async 'GET dead-letters/pending'({ group, ...filter }, { client }) {
+    const { count, ends } = await client.deadLetters().countPending(group, selectionOf(filter));
+    // The view adds the stopped brokers to every result.
+    return { count, ends: [...ends], problems: [] };
+  },
 
-  'POST dead-letters/restore': changeState('restore'),
+  async 'POST dead-letters/dismiss'({ group, counted, ...filter }, { client }) {
+    const [letters, selection] = [client.deadLetters(), selectionOf(filter)];
+    return { changed: await (counted ? letters.dismissCounted(group, selection, counted) : letters.dismiss(group, selection)) };
+  },
+
+  'POST dead-letters/restore': async ({ group, ...filter }, { client }) => ({
+    changed: await client.deadLetters().restore(group, selectionOf(filter)),
+  }),
 
   'GET dead-letters': async (query, view) => pageOf(await search(view, query), rowOf),
 

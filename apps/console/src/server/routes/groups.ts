@@ -106,6 +106,7 @@ async function describeGroup(view: ClusterView, group: string): Promise<GroupDet
       language,
       subscriptions: report && withoutRetries(report.subscriptions),
       retryLimit: report?.retryLimit,
+      hasOwnRetryLimit: report?.hasOwnRetryLimit,
     })),
     reported: merged(reportedBy(group, members.items)),
     subscriptions: withoutRetries(members.subscriptions),
@@ -124,6 +125,12 @@ export const groupHandlers = {
 
   'GET group/lag': ({ group }, { lags }) => lags.seriesOf(group),
 
+  async 'POST group'({ group, ...settings }, { admin }) {
+    if (complete(await admin.catalog.groups()).items.some((one) => one.group === group))
+      throw new ApiError('already-exists', `group ${group} already exists`, 'group');
+    await admin.groups.createOrUpdate({ groupName: group, ...settings });
+  },
+
   async 'PUT group'({ group, ...changes }, { admin }) {
     const scope = await admin.cluster.scope();
     const found = complete(await admin.catalog.groups()).items.find((one) => one.group === group);
@@ -137,21 +144,21 @@ export const groupHandlers = {
 
   'DELETE group': ({ group, force }, { admin }) => admin.groups.delete(group, { cleanOffset: true, force }),
 
-  async 'GET group/reset'({ group, topic, to, brokerName: only }, view) {
+  async 'GET group/reset'({ group, topic, to, direction, brokerName: only }, view) {
     await requireTopic(view, topic);
     const { masters, absent, stopped } = await view.admin.cluster.scope({ topic, brokerNames: listOf(only) });
     // The view adds the stopped brokers to every result.
     const problems = absent.filter((set) => !stopped.includes(set)).map(({ brokerName }) => withoutMaster(brokerName));
     const brokerNames = masters.map(({ brokerName }) => brokerName);
-    const { items, repeated, skipped, expiredBefore } = complete(
-      await view.admin.offsets.previewReset(group, topic, { to: timeOf(to), brokerNames }),
+    const { items, repeated, skipped, needsDirection, waitingRetries, expiredBefore } = complete(
+      await view.admin.offsets.previewReset(group, topic, { to: timeOf(to), direction, brokerNames }),
     );
     const queues = items.map(({ queue: { brokerName, queueId }, current, target }) => ({ brokerName, queueId, from: current, to: target }));
-    return { queues, repeated, skipped, expiredBefore, problems };
+    return { queues, repeated, skipped, needsDirection, waitingRetries, expiredBefore, problems };
   },
 
-  async 'POST group/reset'({ group, topic, to, brokerName }, view) {
+  async 'POST group/reset'({ group, topic, to, direction, brokerName }, view) {
     await requireTopic(view, topic);
-    await view.admin.offsets.reset(group, topic, { to: timeOf(to), brokerNames: listOf(brokerName) });
+    await view.admin.offsets.reset(group, topic, { to: timeOf(to), direction, brokerNames: listOf(brokerName) });
   },
 } satisfies Partial<Handlers>;

@@ -1,7 +1,7 @@
 import type { AclInfo, AdminClient } from 'rocketmq-core/client';
 import { acrossBrokers } from 'rocketmq-core/internal/client';
 import type { Policy, UserRow } from '../../api/index.js';
-import { problemsOf } from '../api-error.js';
+import { problemsOf, rethrowAsInputError } from '../api-error.js';
 import type { Handlers } from './handlers.js';
 
 function policiesOf(acl: AclInfo | undefined): Policy[] {
@@ -43,13 +43,14 @@ export const userHandlers = {
     return { enabled: found.items.length > 0 || problems.some(({ code }) => code === 'no-permission'), users, problems };
   },
 
-  'POST user': (user, { admin }) => admin.users.create(user),
+  'POST user': (user, { admin }) => admin.users.create(user).catch(rethrowAsInputError),
 
-  'PUT user': (user, { admin }) => admin.users.update(user),
+  'PUT user': (user, { admin }) => admin.users.update(user).catch(rethrowAsInputError),
 
-  'DELETE user': ({ username }, { admin }) => admin.users.delete(username),
+  'DELETE user': ({ username }, { admin }) => admin.users.delete(username).catch(rethrowAsInputError),
 
-  'PUT policy': ({ username, keepDenials, ...policy }, { admin }) => admin.acls.put(username, [policy], 'all', { keepDenials }),
+  'PUT policy': ({ username, keepDenials, ...policy }, { admin }) =>
+    admin.acls.put(username, [policy], 'all', { keepDenials }).catch(rethrowAsInputError),
 
-  'DELETE policy': ({ username, ...policy }, { admin }) => admin.acls.delete(username, policy),
+  'DELETE policy': ({ username, ...policy }, { admin }) => admin.acls.delete(username, policy).catch(rethrowAsInputError),
 } satisfies Partial<Handlers>;

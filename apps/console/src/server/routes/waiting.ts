@@ -1,6 +1,7 @@
 import type { MessagePage, OpenTransaction } from 'rocketmq-core/client';
-import type { TransactionRow } from '../../api/index.js';
+import type { ParsedInput, TransactionRow } from '../../api/index.js';
 import { problemsOf, truncation } from '../api-error.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
 import { ttlBySize } from '../cluster/read-cache.js';
 import type { Handlers } from './handlers.js';
 import { messageRow } from './message-rows.js';
@@ -19,6 +20,22 @@ function transactionRow({ message, topic, producerGroup, checks }: OpenTransacti
   return { ...messageRow(message), topic, producerGroup, checks, givenUp };
 }
 
+export function currentTransactions({ admin, cache }: ClusterView, query: ParsedInput<'GET transactions'>) {
+  const load = async () => {
+    const options = { ...query, limit: ROWS_MAX };
+    const [open, givenUp] = await Promise.all([
+      admin.transactions.open(options),
+      admin.transactions.givenUp({ ...options, pendingOnly: true }),
+    ]);
+    return {
+      messages: [...open.items.map((one) => transactionRow(one, false)), ...givenUp.items.map((one) => transactionRow(one, true))],
+      scanned: open.scanned + givenUp.scanned,
+      ...endOf('transactions', open, givenUp),
+    };
+  };
+  return cache.read(`transactions ${query.topic ?? ''}`, load, ttlOf);
+}
+
 export const waitingHandlers = {
   'GET delayed'(query, { admin, cache }) {
     const load = async () => {
@@ -30,21 +47,7 @@ export const waitingHandlers = {
     return cache.read(`delayed ${query.topic ?? ''}`, load, ttlOf);
   },
 
-  'GET transactions'(query, { admin, cache }) {
-    const load = async () => {
-      const options = { ...query, limit: ROWS_MAX };
-      const [open, givenUp] = await Promise.all([
-        admin.transactions.open(options),
-        admin.transactions.givenUp({ ...options, pendingOnly: true }),
-      ]);
-      return {
-        messages: [...open.items.map((one) => transactionRow(one, false)), ...givenUp.items.map((one) => transactionRow(one, true))],
-        scanned: open.scanned + givenUp.scanned,
-        ...endOf('transactions', open, givenUp),
-      };
-    };
-    return cache.read(`transactions ${query.topic ?? ''}`, load, ttlOf);
-  },
+  'GET transactions': (query, view) => currentTransactions(view, query),
 
   async 'POST transaction/check'({ topic, offsetMessageId, brokerName }, { admin }) {
     // The address inside the id comes from the viewer and may be anything.

@@ -15,7 +15,7 @@ export class ApiError extends Error {
 export const codeOf = (error: Error): FailureCode => (error instanceof ApiError ? error.code : 'internal');
 
 /** Relative to the page, wherever that is mounted. */
-export const urlOf = (route: Route, query: object = {}): string => `api/${route.split(' ')[1]}${queryString(query)}`;
+const urlOf = (route: Route, query: object = {}): string => `api/${route.split(' ')[1]}${queryString(query)}`;
 
 async function errorOf(response: Response): Promise<ApiError> {
   const body = (await response.json().catch(() => null)) as Partial<ErrorBody> | null;
@@ -24,7 +24,7 @@ async function errorOf(response: Response): Promise<ApiError> {
   return new ApiError([401, 403].includes(response.status) ? 'forbidden' : 'console-unreachable', `HTTP ${response.status}`);
 }
 
-export async function call<R extends Route>(route: R, input: Input<R>, signal?: AbortSignal): Promise<Output<R>> {
+async function request<R extends Route>(route: R, input: Input<R>, signal?: AbortSignal): Promise<Response> {
   const [method] = route.split(' ');
   const hasBody = method === 'POST' || method === 'PUT';
   const response = await fetch(urlOf(route, hasBody ? {} : input), {
@@ -36,5 +36,17 @@ export async function call<R extends Route>(route: R, input: Input<R>, signal?: 
     throw new ApiError('console-unreachable', error.message);
   });
   if (!response.ok) throw await errorOf(response);
+  return response;
+}
+
+export async function call<R extends Route>(route: R, input: Input<R>, signal?: AbortSignal): Promise<Output<R>> {
+  const response = await request(route, input, signal);
   return (response.status === 204 ? undefined : await response.json()) as Output<R>;
+}
+
+/** A link to the route would save an error response as the file. */
+export async function fetchFile<R extends Extract<Route, `${string}.csv`>>(route: R, input: Input<R>): Promise<Blob> {
+  return (await request(route, input)).blob().catch((error: Error) => {
+    throw new ApiError('console-unreachable', error.message);
+  });
 }

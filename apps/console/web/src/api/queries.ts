@@ -10,9 +10,12 @@ export function createQueryClient(): QueryClient {
   const onError = (error: Error) => {
     if (codeOf(error) === 'login-required') void resetSession(client);
   };
+  const onSuccess: MutationCache['config']['onSuccess'] = (_data, _input, _result, { meta }) => {
+    if (!meta?.changesNothing) void client.invalidateQueries();
+  };
   const client: QueryClient = new QueryClient({
     queryCache: new QueryCache({ onError }),
-    mutationCache: new MutationCache({ onError, onSuccess: () => void client.invalidateQueries() }),
+    mutationCache: new MutationCache({ onError, onSuccess }),
     // A console on localhost works while the browser reports no network.
     defaultOptions: { queries: { retry: false, networkMode: 'always' }, mutations: { networkMode: 'always' } },
   });

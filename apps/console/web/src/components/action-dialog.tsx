@@ -16,6 +16,8 @@ interface ActionProps<Values, Result = unknown> {
   readonly button?: ButtonProps;
   readonly danger?: boolean;
   readonly initialValues?: Partial<Values>;
+  /** Until this holds, the form cannot be submitted. */
+  readonly isReady?: (values: Partial<Values>) => boolean;
   readonly run: (values: Values) => Promise<Result>;
   /** Announced when `run` has succeeded. */
   readonly success?: string | ((result: Result) => string);
@@ -39,6 +41,8 @@ function ActionForm<Values, Result>({ close, ...props }: ActionProps<Values, Res
     },
     onError: () => void (isSubmitted.current = false),
   });
+  const [form] = Form.useForm<Values>();
+  const isReady = Form.useWatch((values: Values) => props.isReady?.(values), form) ?? props.isReady === undefined;
   const submit = (values: Values) => {
     if (isSubmitted.current) return;
     isSubmitted.current = true;
@@ -46,6 +50,7 @@ function ActionForm<Values, Result>({ close, ...props }: ActionProps<Values, Res
   };
   return (
     <Form<Values>
+      form={form}
       name={useId()}
       className="stack"
       layout="vertical"
@@ -58,7 +63,7 @@ function ActionForm<Values, Result>({ close, ...props }: ActionProps<Values, Res
       {action.error && <ErrorNotice error={action.error} />}
       <Flex justify="end" gap={8}>
         <Button onClick={close}>{t.common.cancel}</Button>
-        <Button type="primary" htmlType="submit" danger={props.danger} loading={action.isPending}>
+        <Button type="primary" htmlType="submit" danger={props.danger} disabled={!isReady} loading={action.isPending}>
           {props.submitLabel ?? t.common.save}
         </Button>
       </Flex>

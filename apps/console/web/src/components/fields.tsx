@@ -1,4 +1,4 @@
-import { Form, Input, InputNumber, type InputNumberProps, Radio } from 'antd';
+import { Form, Input, Radio } from 'antd';
 import { useI18n } from '../i18n/index.js';
 import { parseDuration, parseTime, printTime, timePlaceholder } from '../i18n/times.js';
 
@@ -10,8 +10,8 @@ interface FieldProps {
 }
 
 const itemOf = ({ name, label, hint, required }: FieldProps) => ({ name, label, extra: hint, rules: required ? [{ required }] : [] });
-/** The API refuses empty strings and `null`, which cleared inputs hold. */
-const omitEmpty = (value: unknown) => (value === '' || value === null ? undefined : value);
+/** The API refuses empty strings, which cleared inputs hold. */
+const omitEmpty = (value: unknown) => (value === '' ? undefined : value);
 
 export const TextField = (props: FieldProps) => (
   <Form.Item {...itemOf(props)} normalize={omitEmpty}>
@@ -25,23 +25,37 @@ export const PasswordField = (props: FieldProps & { autoComplete: 'current-passw
   </Form.Item>
 );
 
-export const IntegerField = ({
-  min = 1,
-  max,
-  placeholder,
-  ...props
-}: FieldProps & Pick<InputNumberProps, 'min' | 'max' | 'placeholder'>) => (
-  <Form.Item {...itemOf(props)} normalize={omitEmpty}>
-    <InputNumber min={min} max={max} placeholder={placeholder} precision={0} controls={false} />
-  </Form.Item>
-);
+/** Ant Design's number field replaces a value that is out of range or has a fraction, and the viewer would not notice that before saving. */
+export function IntegerField({ min = 1, max, placeholder, ...props }: FieldProps & { min?: number; max?: number; placeholder?: string }) {
+  const { t, format } = useI18n();
+  const item = itemOf(props);
+  const normalize = (text: string) => (/^\s*\d{1,15}\s*$/.test(text) ? Number(text) : omitEmpty(text));
+  const validator = (_: unknown, value?: number | string) =>
+    value === undefined || (typeof value === 'number' && value >= min && value <= (max ?? Infinity))
+      ? Promise.resolve()
+      : Promise.reject(new Error(t.common.integerExpected(format.number(min), max === undefined ? undefined : format.number(max))));
+  return (
+    <Form.Item {...item} rules={[...item.rules, { validator }]} normalize={normalize}>
+      <Input inputMode="numeric" autoComplete="off" placeholder={placeholder} />
+    </Form.Item>
+  );
+}
+
+/** The number in an `IntegerField` of the surrounding form. It is undefined while the field has other text. */
+export function useInteger(name: string): number | undefined {
+  const value = Form.useWatch<unknown>(name);
+  return typeof value === 'number' ? value : undefined;
+}
 
 /** `choices` has the label of each value. */
-export const ChoiceField = ({ choices, ...props }: FieldProps & { choices: Readonly<Record<string, string>> }) => (
-  <Form.Item {...itemOf(props)}>
-    <Radio.Group aria-label={props.label} options={Object.entries(choices).map(([value, label]) => ({ value, label }))} />
-  </Form.Item>
-);
+export function ChoiceField({ choices, ...props }: FieldProps & { choices: Readonly<Record<string, string>> }) {
+  const { t } = useI18n();
+  return (
+    <Form.Item {...itemOf(props)} rules={props.required ? [{ required: true, message: t.common.choiceExpected }] : []}>
+      <Radio.Group aria-label={props.label} options={Object.entries(choices).map(([value, label]) => ({ value, label }))} />
+    </Form.Item>
+  );
+}
 
 /** A native date field would use the format of the browser's language, and would not accept a time that was copied from a table. */
 export function TimeField({ edge, ...props }: FieldProps & { edge?: 'start' | 'end' }) {

@@ -4,7 +4,8 @@ import { codeOf } from '../api/call.js';
 import type { PartialResult } from '../api/contract.js';
 import { useSession } from '../api/session.js';
 import { useI18n } from '../i18n/index.js';
-import { IsPartial } from './partial-data.js';
+import { Cause } from './cause.js';
+import { IsPartial, isPartial } from './partial-data.js';
 import { Notice } from './status.js';
 
 export function Loading() {
@@ -24,15 +25,17 @@ export function ErrorNotice({ error, children }: { error: Error; children?: Reac
       {code === 'namesrv-unreachable' && <p>{t.advice.nameServer(nameServers.join(', '))}</p>}
       {code === 'broker-unreachable' && <p>{t.advice.broker}</p>}
       {code === 'console-unreachable' && <p>{t.advice.console}</p>}
-      {code !== 'login-failed' && <pre>{error.message}</pre>}
+      {code !== 'login-failed' && (
+        <Cause text={error.message}>
+          <pre>{error.message}</pre>
+        </Cause>
+      )}
       {children}
     </Notice>
   );
 }
 
 const maxProblems = 5;
-
-const isPartial = ({ problems = [] }: Partial<PartialResult>) => problems.some(({ code }) => code !== 'assumed');
 
 export function Problems({ problems = [] }: Partial<PartialResult>) {
   const { t } = useI18n();

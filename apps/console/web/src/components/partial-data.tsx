@@ -1,5 +1,8 @@
 import { createContext, type ReactNode, useContext } from 'react';
+import type { PartialResult } from '../api/contract.js';
 import { useI18n } from '../i18n/index.js';
+
+export const isPartial = ({ problems = [] }: Partial<PartialResult>) => problems.some(({ code }) => code !== 'assumed');
 
 /** Whether a part of the surrounding result could not be read. */
 export const IsPartial = createContext(false);

@@ -3,6 +3,7 @@ import { type ReactNode, useState } from 'react';
 import type { ReportedProblem } from '../api/contract.js';
 import { useI18n } from '../i18n/index.js';
 import { href } from '../navigation/route.js';
+import { Cause } from './cause.js';
 import { Panel } from './layout.js';
 import { GroupLink } from './links.js';
 
@@ -26,7 +27,9 @@ function Entry({ problem, children }: { problem: ReportedProblem; children: Reac
         )}
       </div>
       {reason && <strong>{reason}</strong>}
-      <div>{text}</div>
+      <Cause text={text} kind={kind}>
+        <div>{text}</div>
+      </Cause>
       <div className="toolbar">
         {clientIds.length > 0 && (
           <span className="muted" title={clientIds.join(', ')}>

@@ -1,5 +1,6 @@
 import { repairs } from './repairs-en.js';
 import { story } from './story-en.js';
+import { users } from './users-en.js';
 
 /** The English texts. Their type makes the compiler report a text that another language lacks. */
 export const en = {
@@ -51,6 +52,8 @@ export const en = {
     unseen: 'There may be entries that the console could not read.',
     partialChange: (brokers: string) => `This change will not reach ${brokers}`,
     partialChangeAdvice: 'Only the running masters will be changed. Repeat the change for the others when they are back.',
+    integerExpected: (min: string, max?: string) => `Enter a whole number ${max ? `from ${min} to ${max}` : `of at least ${min}`}`,
+    choiceExpected: 'Choose one of these options',
     durationExpected: 'Enter a duration such as 30s, 5m, 1h30m or 2d',
     timeExpected: (example: string) => `Enter a time such as ${example}`,
     incomplete: 'Some data could not be loaded',
@@ -62,6 +65,7 @@ export const en = {
     copied: 'Copied',
     select: 'Select',
     selectAll: 'Select all listed',
+    original: 'Original text',
     details: 'Details',
   },
   terms: {
@@ -102,6 +106,7 @@ export const en = {
     unsupported: 'This cluster does not support this feature',
     'namesrv-unreachable': 'No name server is responding',
     'broker-unreachable': 'The broker is not responding',
+    'not-accepting': 'The broker is refusing messages',
     'outbox-unreachable': 'The outbox is not available',
     'shutting-down': 'The console is shutting down',
     truncated: 'The search ended early',
@@ -133,6 +138,7 @@ export const en = {
     outRate: 'Out / s',
     inToday: 'Messages in today',
     stored: 'Commit log',
+    sinceStart: 'since the last start',
     inChart: 'Messages in per second',
     outChart: 'Messages out per second',
     up: 'Up',
@@ -176,6 +182,7 @@ export const en = {
   },
   groups: {
     empty: 'There are no groups yet. Start a consumer and its group will appear here.',
+    create: 'Create group',
     asOf: (time: string) => `As of ${time}`,
     online: (count: number) => `${count} online`,
     offline: 'Offline',
@@ -200,13 +207,15 @@ export const en = {
     maxRetries: 'Max retries',
     unlimited: 'Unlimited',
     setByListener: 'set by the listener',
+    clientDefault: 'default of the client',
     unlessSetByListener: 'unless the listener sets it',
     ago: (duration: string) => `${duration} ago`,
     maxRetriesHint: 'If a consumer sets maxReconsumeTimes, that value takes precedence.',
     consumeEnable: 'Deliver messages to this group',
     paused: 'Delivery to this group is paused',
-    loss: (lag: string, count: number) =>
+    loss: (lag: string, count: string) =>
       `The group's settings and offsets will be deleted. Unconsumed messages: ${lag}. Connected members: ${count}.`,
+    lettersStay: (count: string) => `Pending dead letters: ${count}. They remain stored, but can no longer be resent to this group.`,
   },
   filter: {
     key: 'Key',
@@ -246,15 +255,22 @@ export const en = {
     sent: 'Message sent',
     notDurable: (status: string) => `The broker has not confirmed that the message is durable: ${status}`,
     delay: 'Delay',
+    keysHint: 'Separated by spaces',
     addHeader: 'Add property',
     views: { json: 'JSON', gbk: 'GBK', text: 'Text', bytes: 'Bytes' },
     find: 'Find by ID or key',
+    inTransaction: 'Transaction',
+    held: 'Messages that are still waiting for their delay or transaction',
+    heldUntilDue: 'This is a delayed message. Groups receive it when it is due.',
+    heldUntilCommit: 'This message belongs to a transaction. Groups receive it only after a commit.',
     binary: (size: string) => `Binary, ${size}`,
     sendAgain: 'Send again',
     notFound: 'No message with this ID or key was found in the topics that you have access to.',
     delayed: 'Delayed',
   },
   story,
+  /** Servers and applications write English, so there is nothing to translate. */
+  translateCause: (_text: string, _kind?: string): string | undefined => undefined,
   track: {
     consumption: 'Consumption',
     noGroups: 'No group consumes this topic.',
@@ -316,6 +332,8 @@ export const en = {
     dismiss: 'Dismiss',
     dismissAll: 'Dismiss all',
     dismissMatching: 'Dismiss matching',
+    toDismiss: (count: string) => `Dead letters to dismiss: ${count}`,
+    laterStay: 'Dead letters that arrive from now on stay pending.',
     dismissHint:
       'Dismissed dead letters are no longer pending and are skipped when you resend. You can restore them for as long as the broker retains them.',
     restore: 'Restore',
@@ -374,29 +392,5 @@ export const en = {
     locked: 'This broker does not allow its settings to be changed while it is running',
     needsRestart: 'Requires restart',
   },
-  users: {
-    disabled: 'Access control is not enabled on this cluster',
-    create: 'Create user',
-    username: 'Username',
-    password: 'Password',
-    nameServers:
-      'Separate name servers have their own users. If their initAuthenticationUser setting defines this user, change it there too.',
-    keepPassword: 'Leave empty to keep the current password.',
-    loss: (count: number) =>
-      `The user and its permissions (${count}) will be deleted. Clients that authenticate as this user will be rejected.`,
-    policies: 'Permissions',
-    noPolicies: 'No permissions are set. Super users do not need any.',
-    setPolicy: 'Set permission',
-    policyLoss: (user: string, resource: string) => `The permission for ${user} on ${resource} will be removed.`,
-    resource: 'Resource',
-    resourceHint:
-      'For example Topic:orders, Group:billing-* or *. This replaces any existing permission for the same resource, except that a denial is added to an existing denial.',
-    operations: 'Operations',
-    decision: 'Decision',
-    sourceIps: 'Source addresses',
-    sourceIpsHint: 'IP addresses or CIDR ranges, separated by commas. Leave empty to match any address.',
-    types: { Normal: 'Normal user', Super: 'Super user' },
-    states: { enable: 'Enabled', disable: 'Disabled' },
-    decisions: { Allow: 'Allow', Deny: 'Deny' },
-  },
+  users,
 };

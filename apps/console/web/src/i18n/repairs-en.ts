@@ -11,6 +11,10 @@ export const repairs = {
     repeated: (messages: string) => `Messages to consume again: ${messages}`,
     skipped: (messages: string) => `Messages to skip without consuming: ${messages}`,
     expired: (time: string) => `This time lies before the oldest message. Retention has deleted the messages from before ${time}.`,
+    direction: 'Direction',
+    directions: { backward: 'Backward only (skips nothing)', forward: 'Forward only (repeats nothing)', both: 'Both' },
+    needsDirection: 'This reset would move some queues back and others forward. Choose a direction.',
+    retries: (messages: string) => `Waiting retries, which will still be delivered: ${messages}`,
     targets: { time: 'A point in time', first: 'The oldest message', last: 'The latest offset' },
   },
   reported: {

@@ -11,6 +11,10 @@ export const repairs = {
     repeated: (messages: string) => `将重新消费 ${messages} 条消息`,
     skipped: (messages: string) => `将跳过 ${messages} 条未消费的消息`,
     expired: (time: string) => `该时间早于最早的消息。${time} 之前的消息已过期并被删除。`,
+    direction: '方向',
+    directions: { backward: '仅回退（不跳过消息）', forward: '仅前进（不重复消费）', both: '双向' },
+    needsDirection: '此次重置会让一些队列回退，另一些队列前进。请选择方向。',
+    retries: (messages: string) => `等待重试的消息仍会被投递，数量：${messages}`,
     targets: { time: '指定时间', first: '最早位点', last: '最新位点' },
   },
   reported: {

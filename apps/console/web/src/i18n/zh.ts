@@ -1,6 +1,8 @@
+import { translateCause } from './causes-zh.js';
 import type { en } from './en.js';
 import { repairs } from './repairs-zh.js';
 import { story } from './story-zh.js';
+import { users } from './users-zh.js';
 
 export const zh: typeof en = {
   pages: {
@@ -51,6 +53,8 @@ export const zh: typeof en = {
     unseen: '可能存在控制台未能读取的条目。',
     partialChange: (brokers) => `此修改不会应用到 ${brokers}`,
     partialChangeAdvice: '只有正在运行的主节点会被修改。请在其余 Broker 恢复后，对它们重新执行此修改。',
+    integerExpected: (min, max) => (max ? `请输入 ${min} 到 ${max} 之间的整数` : `请输入不小于 ${min} 的整数`),
+    choiceExpected: '请选择其中一项',
     durationExpected: '请输入时长，例如 30s、5m、1h30m 或 2d',
     timeExpected: (example) => `请输入时间，例如 ${example}`,
     incomplete: '部分数据读取失败',
@@ -62,6 +66,7 @@ export const zh: typeof en = {
     copied: '已复制',
     select: '选择',
     selectAll: '全选当前列表',
+    original: '英文原文',
     details: '详情',
   },
   terms: {
@@ -102,6 +107,7 @@ export const zh: typeof en = {
     unsupported: '当前集群不支持此功能',
     'namesrv-unreachable': '无法连接 NameServer',
     'broker-unreachable': '无法连接 Broker',
+    'not-accepting': 'Broker 正在拒绝消息',
     'outbox-unreachable': '无法访问本地消息表',
     'shutting-down': '控制台正在关闭',
     truncated: '查询提前结束',
@@ -131,6 +137,7 @@ export const zh: typeof en = {
     outRate: '消费 TPS',
     inToday: '今日生产消息',
     stored: 'CommitLog 大小',
+    sinceStart: '自上次启动以来',
     inChart: '每秒生产消息数',
     outChart: '每秒消费消息数',
     up: '在线',
@@ -172,6 +179,7 @@ export const zh: typeof en = {
   },
   groups: {
     empty: '还没有消费者组。启动消费者后，其消费者组会显示在这里。',
+    create: '创建消费者组',
     asOf: (time) => `更新于 ${time}`,
     online: (count) => `${count} 个在线`,
     offline: '离线',
@@ -196,11 +204,13 @@ export const zh: typeof en = {
     maxRetries: '最大重试次数',
     unlimited: '不限',
     setByListener: '由监听器设置',
+    clientDefault: '客户端的默认值',
     unlessSetByListener: '除非监听器另有设置',
     ago: (duration) => `${duration}前`,
     maxRetriesHint: '消费者上报的 maxReconsumeTimes 优先生效。',
     consumeEnable: '允许该消费者组消费',
     paused: '该消费者组已暂停消费',
+    lettersStay: (count) => `待处理的死信：${count} 条。它们仍会保留，但无法再重发给该消费者组。`,
     loss: (lag, count) => `该消费者组的配置和消费位点将丢失。未消费消息：${lag} 条；在线成员：${count} 个。`,
   },
   filter: {
@@ -241,15 +251,21 @@ export const zh: typeof en = {
     sent: '消息已发送',
     notDurable: (status) => `Broker 未确认消息已持久化：${status}`,
     delay: '延时',
+    keysHint: '以空格分隔',
     addHeader: '添加属性',
     views: { json: 'JSON', gbk: 'GBK', text: '文本', bytes: '字节' },
     find: '按 ID 或 Key 查找',
+    inTransaction: '事务中',
+    held: '仍在等待延时或事务的消息',
+    heldUntilDue: '这是一条延时消息，消费者组在投递时间到达后才会收到它。',
+    heldUntilCommit: '这条消息属于一个事务，消费者组在事务提交后才会收到它。',
     binary: (size) => `二进制，${size}`,
     sendAgain: '再次发送',
     notFound: '在你有权读取的主题中，没有消息带有此 ID 或 Key。',
     delayed: '延迟中',
   },
   story,
+  translateCause,
   track: {
     consumption: '消费状态',
     noGroups: '没有消费者组订阅该主题。',
@@ -309,6 +325,8 @@ export const zh: typeof en = {
     dismiss: '忽略',
     dismissAll: '全部忽略',
     dismissMatching: '忽略筛选结果',
+    toDismiss: (count) => `将忽略 ${count} 条死信`,
+    laterStay: '此后到达的死信仍为待处理。',
     dismissHint: '被忽略的死信不再计为待处理，重发时会跳过。只要 Broker 仍保存着它们，就可以恢复。',
     restore: '恢复',
     changed: { dismiss: (count) => `已忽略 ${count} 条`, restore: (count) => `已恢复 ${count} 条` },
@@ -365,26 +383,5 @@ export const zh: typeof en = {
     locked: '此 Broker 不允许在运行时修改配置',
     needsRestart: '需重启',
   },
-  users: {
-    disabled: '当前集群未启用访问控制',
-    create: '创建用户',
-    username: '用户名',
-    password: '密码',
-    nameServers: '单独运行的 NameServer 有自己的用户。如果其 initAuthenticationUser 配置定义了该用户，也需要在那里修改。',
-    keepPassword: '留空则不修改密码。',
-    loss: (count) => `该用户及其 ${count} 条权限策略将丢失，使用该用户的客户端将被拒绝。`,
-    policies: '权限策略',
-    noPolicies: '尚未设置权限策略。超级用户无需授权。',
-    setPolicy: '设置权限策略',
-    policyLoss: (user, resource) => `${user} 对 ${resource} 的权限策略将被删除。`,
-    resource: '资源',
-    resourceHint: '例如 Topic:orders、Group:billing-* 或 *。同一资源的已有权限策略会被替换，但新的拒绝策略会与已有的拒绝策略合并。',
-    operations: '操作类型',
-    decision: '决策',
-    sourceIps: '来源地址',
-    sourceIpsHint: 'IP 地址或 CIDR 网段，以逗号分隔；留空表示不限。',
-    types: { Normal: '普通用户', Super: '超级用户' },
-    states: { enable: '已启用', disable: '已禁用' },
-    decisions: { Allow: '允许', Deny: '拒绝' },
-  },
+  users,
 };

@@ -65,7 +65,7 @@ function ActionButton({ run, ...button }: ButtonProps & { run: () => Promise<str
   const action = useMutation({
     mutationFn: run,
     onSuccess: (text) => void message.success(text),
-    onError: (error) => void message.error(`${t.errors[codeOf(error)]}: ${error.message}`, 10),
+    onError: (error) => void message.error(`${t.errors[codeOf(error)]}: ${t.translateCause(error.message) ?? error.message}`, 10),
   });
   // The second click of a double click may reach the row that has moved up.
   return <Button {...button} disabled={action.isPending} onClick={({ detail }) => detail < 2 && action.mutate()} />;

@@ -4,6 +4,7 @@ import { CopyButton } from '../components/copy-button.js';
 import { Panel } from '../components/layout.js';
 import { useI18n } from '../i18n/index.js';
 import { hexDump, indentJson, isJson } from './body-formats.js';
+import { saveFile } from './save-file.js';
 
 const views = ['json', 'text', 'gbk', 'bytes'] as const;
 type View = (typeof views)[number];
@@ -44,14 +45,6 @@ function render(bytes: Uint8Array, view: View) {
   );
 }
 
-function download(bytes: Uint8Array<ArrayBuffer>, fileName: string): void {
-  const link = document.createElement('a');
-  link.href = URL.createObjectURL(new Blob([bytes], { type: 'application/octet-stream' }));
-  link.download = fileName;
-  link.click();
-  URL.revokeObjectURL(link.href);
-}
-
 export function MessageBody({ bytes, text, bestView, fileName }: Body & { fileName: string }) {
   const { t, format } = useI18n();
   const [view, setView] = useState(bestView);
@@ -69,7 +62,7 @@ export function MessageBody({ bytes, text, bestView, fileName }: Body & { fileNa
         onChange={({ target }) => setView(target.value as View)}
       />
       {text !== undefined && <CopyButton text={text} />}
-      <Button size="small" onClick={() => download(bytes, fileName)}>
+      <Button size="small" onClick={() => saveFile(new Blob([bytes], { type: 'application/octet-stream' }), fileName)}>
         {t.messages.download}
       </Button>
     </>

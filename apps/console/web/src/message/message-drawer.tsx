@@ -53,20 +53,28 @@ function SendAgain({ message, body }: { message: MessageDetail; body: string }) 
   return <SendMessage topic={topic} original={{ body, tag, keys: keys.join(' '), headers }} preferredQueue={queue} />;
 }
 
+function HeldNotice({ delay, isInTransaction }: MessageDetail) {
+  const { t } = useI18n();
+  return (delay ?? isInTransaction) && <Notice tone="info" title={delay ? t.messages.heldUntilDue : t.messages.heldUntilCommit} />;
+}
+
 function Detail({ message }: { message: MessageDetail }) {
   const { t, format } = useI18n();
-  const { place, failure, bodyBase64, isBinary } = message;
+  const { place, failure, delay, isInTransaction, bodyBase64, isBinary } = message;
+  const isInTopic = !failure && !delay && !isInTransaction;
   const body = useMemo(() => readBody(bodyBase64, isBinary), [bodyBase64, isBinary]);
   return (
     <>
       {failure && <Failure message={message} failure={failure} />}
+      <HeldNotice {...message} />
       <Panel
         title={t.common.details}
-        actions={!failure && body.text && message.bodyBytes <= maxSentBytes && <SendAgain message={message} body={body.text} />}
+        actions={isInTopic && body.text && message.bodyBytes <= maxSentBytes && <SendAgain message={message} body={body.text} />}
       >
         <Facts
           entries={[
             [t.terms.topic, failure ? undefined : <TopicLink topic={message.topic} />],
+            [t.waiting.due, delay && format.time(delay.dueAt)],
             [
               t.messages.id,
               <span className="toolbar">
@@ -83,7 +91,7 @@ function Detail({ message }: { message: MessageDetail }) {
         />
       </Panel>
       <MessageBody {...body} fileName={`${message.offsetMessageId}.bin`} />
-      <MessageTrack place={place} showsGroups={!failure} />
+      <MessageTrack place={place} showsGroups={isInTopic} />
       <Panel title={t.messages.headers}>
         <Facts entries={message.properties} />
       </Panel>

@@ -1,11 +1,11 @@
-import { useInfiniteQuery } from '@tanstack/react-query';
+import { useInfiniteQuery, useMutation } from '@tanstack/react-query';
 import { Button, Checkbox } from 'antd';
 import { type ReactNode, useState } from 'react';
 import { type Column, DataTable } from '../components/data-table.js';
 import { Panel } from '../components/layout.js';
-import { Loaded } from '../components/loaded.js';
+import { ErrorNotice, Loaded } from '../components/loaded.js';
 import { useIsNarrow } from '../components/narrow.js';
-import { call, urlOf } from '../api/call.js';
+import { call, fetchFile } from '../api/call.js';
 import type { DeadLetterRow, Input, LetterState, MessagePage } from '../api/contract.js';
 import { sum } from '../api/figures.js';
 import { polling } from '../api/queries.js';
@@ -13,6 +13,7 @@ import { useI18n } from '../i18n/index.js';
 import { messageKey } from './message-columns.js';
 import { MessageDrawer } from './message-drawer.js';
 import { type Filter, isFiltered, MessageFilter } from './message-filter.js';
+import { saveFile } from './save-file.js';
 
 type SearchRoute = 'GET messages' | 'GET dead-letters';
 
@@ -53,13 +54,17 @@ export function MessageSearch({ route, source, filter, label, empty, columns, co
   const [isFollowing, setFollowing] = useState(false);
   const input = { ...source, ...filter, ignoreCase: true };
   const query = useSearch(route, input, isFollowing);
+  const exporting = useMutation({
+    mutationFn: async () => saveFile(await fetchFile(`${route}.csv`, { ...input, spreadsheet: true }), `${route.split(' ')[1]}.csv`),
+    meta: { changesNothing: true },
+  });
   const actions = (
     <>
       {controls?.(query.data?.messages ?? [])}
       <Checkbox checked={isFollowing} onChange={({ target }) => setFollowing(target.checked)}>
         {t.messages.follow}
       </Checkbox>
-      <Button size="small" href={urlOf(`${route}.csv`, { ...input, spreadsheet: true })} download>
+      <Button size="small" loading={exporting.isPending} onClick={() => exporting.mutate()}>
         {t.messages.exportCsv}
       </Button>
     </>
@@ -71,6 +76,7 @@ export function MessageSearch({ route, source, filter, label, empty, columns, co
     <>
       {!isListFirst && form}
       <Panel title={label} actions={actions}>
+        {exporting.error && <ErrorNotice error={exporting.error} />}
         <Loaded query={query}>
           {({ messages, scanned }) => (
             <>

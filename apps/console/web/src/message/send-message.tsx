@@ -1,6 +1,6 @@
 import { App, Button, Form, Input } from 'antd';
 import { ActionDialog } from '../components/action-dialog.js';
-import { DurationField, splitList, TextField } from '../components/fields.js';
+import { DurationField, TextField } from '../components/fields.js';
 import { call } from '../api/call.js';
 import type { Input as ApiInput } from '../api/contract.js';
 import { polling, useApi } from '../api/queries.js';
@@ -60,7 +60,8 @@ export function SendMessage({ topic, original, preferredQueue }: SendMessageProp
       topic,
       body,
       tag,
-      keys: splitList(keys),
+      // Only a space separates keys in a message. A comma, a tab or an ideographic space belongs to its key.
+      keys: keys?.split(' ').filter(Boolean),
       properties,
       preferredQueue,
       delayMs: parseDuration(delay) || undefined,
@@ -82,7 +83,7 @@ export function SendMessage({ topic, original, preferredQueue }: SendMessageProp
       </Form.Item>
       <div className="fields">
         <TextField name="tag" label={t.messages.tag} />
-        <TextField name="keys" label={t.messages.keys} />
+        <TextField name="keys" label={t.messages.keys} hint={t.messages.keysHint} />
         <DurationField name="delay" label={t.messages.delay} />
       </div>
       <HeaderFields />

@@ -98,9 +98,23 @@ function Tabs({ onChoice }: { onChoice: () => void }) {
   );
 }
 
+/** All tabs share the session's cookie, so a login or a logout in one of them changes the user of the others. */
+function useSessionOfOtherTabs(session: SessionInfo | undefined): void {
+  const client = useQueryClient();
+  const user = session?.loginRequired ? (session.username ?? '') : undefined;
+  useEffect(() => {
+    if (user === undefined) return undefined;
+    const tabs = new BroadcastChannel(`session ${location.pathname}`);
+    tabs.onmessage = ({ data }) => data !== user && void resetSession(client);
+    tabs.postMessage(user);
+    return () => tabs.close();
+  }, [client, user]);
+}
+
 export function Shell({ preferences }: { preferences: ReactNode }) {
   const { t } = useI18n();
   const session = useApi('GET session', {}, polling.never);
+  useSessionOfOtherTabs(session.data);
   const main = useRef<HTMLElement>(null);
   const focusMain = () => main.current?.focus();
   return (
@@ -121,7 +135,7 @@ export function Shell({ preferences }: { preferences: ReactNode }) {
         </div>
       </header>
       <main ref={main} tabIndex={-1} className="stack">
-        <Loaded query={session}>{(data) => <CurrentPage session={data} />}</Loaded>
+        <Loaded query={session}>{(data) => <CurrentPage key={data.username} session={data} />}</Loaded>
       </main>
     </div>
   );

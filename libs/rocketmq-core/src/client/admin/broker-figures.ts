@@ -25,7 +25,7 @@ export interface BrokerFigures {
   readonly dispatchBehindBytes: number;
   /** Undefined while the store is empty. */
   readonly earliestMessageAt: number | undefined;
-  /** Set while the broker accepts no messages: the cause, followed by the remedy. Apache's brokers do not report it. */
+  /** Set while the broker accepts no messages: the cause, followed by the remedy. At Apache's brokers, only `status` finds one, and only a missing write permission. */
   readonly refusal?: string;
   /** Every row as the broker sent it. */
   readonly all: ReadonlyMap<string, string>;

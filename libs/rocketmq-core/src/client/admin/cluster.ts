@@ -3,14 +3,18 @@ import {
   AddWritePermOfBroker,
   type ClusterInfo,
   decodeKVTable,
+  decodeTopicRouteData,
   DeleteKvConfig,
   GetBrokerConfig,
   GetBrokerRuntimeInfo,
   GetKvConfig,
   GetNamesrvConfig,
+  GetRouteinfoByTopic,
+  isWriteable,
   MASTER_ID,
   PutKvConfig,
   ResponseCode,
+  SELF_TEST_TOPIC,
   UpdateBrokerConfig,
   WipeWritePermOfBroker,
 } from '../../protocol/index.js';
@@ -69,10 +73,34 @@ export class ClusterAdmin {
   /** Every broker with its figures. */
   async status(limits: AdminCallLimits = {}): Promise<ClusterResult<BrokerNode & BrokerFigures>> {
     const stopped = await this.call.warnOfStopped(limits);
-    const found = await acrossBrokers(await this.brokers(limits), async (node) => [
-      { ...node, ...(await this.figures(node.address, limits)) },
-    ]);
+    const [nodes, closed] = await Promise.all([this.brokers(limits), this.closedBrokers(limits)]);
+    const found = await acrossBrokers(nodes, async (node) => [{ ...node, ...(await this.figuresOfNode(node, closed, limits)) }]);
     return { ...found, ...stopped };
+  }
+
+  /** The names of the brokers to which the name servers route no messages. @internal */
+  async closedBrokers(limits: AdminCallLimits = {}): Promise<ReadonlySet<string>> {
+    // Every broker has this topic, and only `wipeWritePerm` and `brokerPermission` close it.
+    const { code, body } = await this.call.nameServer(
+      GetRouteinfoByTopic,
+      { topic: SELF_TEST_TOPIC, acceptStandardJsonOnly: true },
+      limits,
+    );
+    const queueDatas = code === ResponseCode.SUCCESS ? decodeTopicRouteData(body).queueDatas : [];
+    return new Set(queueDatas.flatMap(({ brokerName, perm }) => (isWriteable(perm) ? [] : brokerName)));
+  }
+
+  /** As `figures`, with the refusal of a master that is among the `closedBrokers`, which the master cannot know itself. @internal */
+  async figuresOfNode(node: BrokerNode, closed: ReadonlySet<string>, limits: AdminCallLimits = {}): Promise<BrokerFigures> {
+    const { address, brokerName, role } = node;
+    const figures = await this.figures(address, limits);
+    if (figures.refusal !== undefined || role !== 'master' || !closed.has(brokerName)) return figures;
+    // Apache's broker does not report its own setting as a refusal.
+    const permission = Number((await this.settings(address, limits)).get('brokerPermission'));
+    const refusal = isWriteable(permission)
+      ? `its write permission has been removed with wipeWritePerm. Run "rocketmq addWritePerm -b ${brokerName}" when it should take messages again`
+      : `writing is forbidden by brokerPermission=${permission}. Set brokerPermission=6 when the broker should take messages again`;
+    return { ...figures, refusal };
   }
 
   /** `runtimeInfo` as numbers. */

@@ -57,6 +57,8 @@ export interface MemberReport {
   readonly problems?: readonly ApplicationProblem[];
   /** How often the member retries a failed message, or `group` if the group's `retryMaxTimes` applies. Only push consumers report it. */
   readonly retryLimit?: number | 'group';
+  /** Set if `retryLimit` comes from the member's `maxReconsumeTimes`, and is not a default of its client. @internal */
+  readonly hasOwnRetryLimit?: true;
   readonly isOrderly: boolean;
 }
 
@@ -179,6 +181,7 @@ export class MemberAdmin {
           ...(lastFailure && { lastFailure }),
           ...(problems.length > 0 && { problems }),
           ...(retryLimit !== undefined && { retryLimit }),
+          ...(String(retryLimit) === properties.get('maxReconsumeTimes') && { hasOwnRetryLimit: true as const }),
           isOrderly: properties.get('PROP_CONSUMEORDERLY') === 'true',
         },
       ];

@@ -18,7 +18,7 @@ function GroupList() {
   const columns: Column<DeadLetterGroup>[] = [
     { title: t.terms.group, value: (row) => row.group, render: ({ group }) => <a href={href('dead-letters', { group })}>{group}</a> },
     { ...number(t.letters.pending, (row: DeadLetterGroup) => row.pending), render: (row) => <Count value={row.pending} /> },
-    number(t.letters.stored, (row) => row.messages),
+    { ...number(t.letters.stored, (row: DeadLetterGroup) => row.messages), render: (row) => <Count value={row.messages} /> },
     time(t.letters.newest, (row) => row.lastAt),
   ];
   return (

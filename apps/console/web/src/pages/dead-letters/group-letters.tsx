@@ -84,7 +84,7 @@ function useSelection(group: string) {
 
 function useLetterColumns(group: string, state: LetterState | undefined): (rows: Rows) => Column<DeadLetterRow>[] {
   const readOnly = !useAllowed({ action: 'changeLetters', group });
-  const { t } = useI18n();
+  const { t, format } = useI18n();
   const { stored, keys, body } = useMessageColumns();
   const { topic, number } = useColumns();
   const actions: Column<DeadLetterRow> = {
@@ -92,6 +92,12 @@ function useLetterColumns(group: string, state: LetterState | undefined): (rows:
     width: 150,
     render: (row) => <LetterActions group={group} letters={[row]} button={rowButton} />,
   };
+  // A laptop has no room for a second column of times.
+  const stateOf = (row: DeadLetterRow) => (
+    <span title={row.stateAt === undefined ? undefined : format.time(row.stateAt)}>
+      <StateBadge state={row.state} />
+    </span>
+  );
   const card = (row: DeadLetterRow) => (
     <FailureCard
       subject={row.keys.join(' ') || row.topic}
@@ -112,7 +118,7 @@ function useLetterColumns(group: string, state: LetterState | undefined): (rows:
     rows.some((row) => row.reason) ? { title: t.filter.reason, value: (row) => row.reason ?? t.letters.noReason } : body,
     state === 'pending'
       ? number(t.messages.failures, (row) => row.reconsumeTimes, 85)
-      : { title: t.terms.state, width: 290, value: (row) => row.stateAt, render: (row) => <StateBadge {...row} /> },
+      : { title: t.terms.state, width: 100, value: (row) => row.stateAt, render: stateOf },
     { ...topic, width: 110 },
     { ...keys, width: 120 },
     ...(readOnly ? [] : [actions]),

@@ -1,9 +1,12 @@
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { Checkbox, Form } from 'antd';
+import { useId } from 'react';
 import { ActionDialog } from '../../components/action-dialog.js';
 import { ChoiceField, IntegerField } from '../../components/fields.js';
+import { Loaded } from '../../components/loaded.js';
 import { Notice } from '../../components/status.js';
 import { call } from '../../api/call.js';
-import type { Input } from '../../api/contract.js';
+import type { Input, Output } from '../../api/contract.js';
 import { useI18n } from '../../i18n/index.js';
 import { TargetField, useResendTarget } from '../../message/letter-actions.js';
 import { type Filter, isFiltered } from '../../message/message-filter.js';
@@ -50,17 +53,51 @@ export function ResendDialog({ group, filter }: { group: string; filter: Filter 
   );
 }
 
-export function DismissDialog({ group, filter }: { group: string; filter: Filter }) {
-  const { t } = useI18n();
+type Counted = Pick<Output<'GET dead-letters/pending'>, 'count' | 'ends'>;
+
+/** Counts once, so that the number does not change under the viewer's hand. It is the value of its field. */
+function CountField({ input, onChange }: { input: Input<'GET dead-letters/pending'>; onChange?: (counted: Counted) => void }) {
+  const { t, format } = useI18n();
+  const client = useQueryClient();
+  const query = useQuery({
+    queryKey: ['GET dead-letters/pending', useId()],
+    queryFn: async ({ signal }) => {
+      const counted = await call('GET dead-letters/pending', input, signal);
+      onChange?.({ count: counted.count, ends: counted.ends });
+      // The list behind the dialog may lack the newest of the counted letters.
+      void client.invalidateQueries({ queryKey: ['GET dead-letters'] });
+      return counted;
+    },
+    staleTime: 'static',
+    gcTime: 0,
+  });
   return (
-    <ActionDialog
+    <Loaded query={query}>
+      {({ count }) => (
+        <Notice tone="warning" title={t.letters.toDismiss(format.number(count))}>
+          {t.letters.laterStay}
+        </Notice>
+      )}
+    </Loaded>
+  );
+}
+
+export function DismissDialog({ group, filter }: { group: string; filter: Filter }) {
+  const { t, format } = useI18n();
+  const input = { ...filter, group, ignoreCase: true };
+  return (
+    <ActionDialog<{ counted: Counted }, Output<'POST dead-letters/dismiss'>>
       needs={{ action: 'changeLetters', group }}
       label={isFiltered(filter) ? t.letters.dismissMatching : t.letters.dismissAll}
       submitLabel={t.letters.dismiss}
-      success={t.letters.states.dismissed}
-      run={() => call('POST dead-letters/dismiss', { ...filter, group, ignoreCase: true })}
+      success={({ changed }) => t.letters.changed.dismiss(format.number(changed))}
+      isReady={({ counted }) => counted !== undefined}
+      run={({ counted }) => call('POST dead-letters/dismiss', { ...input, counted })}
     >
       {isFiltered(filter) && <Conditions filter={filter} />}
+      <Form.Item name="counted" noStyle>
+        <CountField input={input} />
+      </Form.Item>
       {t.letters.dismissHint}
     </ActionDialog>
   );

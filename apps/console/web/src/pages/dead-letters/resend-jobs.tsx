@@ -1,6 +1,7 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { Button, Progress } from 'antd';
 import { useEffect, useRef } from 'react';
+import { Cause } from '../../components/cause.js';
 import { Panel } from '../../components/layout.js';
 import { GroupLink } from '../../components/links.js';
 import { ErrorNotice } from '../../components/loaded.js';
@@ -45,7 +46,7 @@ function Job({ job }: { job: ResendJob }) {
       {job.dryRun && job.aged !== undefined && <Notice tone="warning" title={t.resend.aged(format.number(job.aged))} />}
       {job.failure && (
         <Notice tone="bad" title={t.errors[job.failure.code]}>
-          {job.failure.message}
+          <Cause text={job.failure.message}>{job.failure.message}</Cause>
         </Notice>
       )}
       {stop.error && <ErrorNotice error={stop.error} />}

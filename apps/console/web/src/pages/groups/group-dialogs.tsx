@@ -1,11 +1,46 @@
 import { Checkbox, Form } from 'antd';
 import { ActionDialog, DeleteDialog } from '../../components/action-dialog.js';
-import { IntegerField } from '../../components/fields.js';
+import { IntegerField, TextField } from '../../components/fields.js';
+import { isPartial } from '../../components/partial-data.js';
 import { Notice } from '../../components/status.js';
 import { call } from '../../api/call.js';
-import type { GroupDetail, ReportedProblem } from '../../api/contract.js';
+import type { GroupDetail, Input, ReportedProblem } from '../../api/contract.js';
+import { useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
 import { href, navigate } from '../../navigation/route.js';
+
+function GroupFields() {
+  const { t } = useI18n();
+  return (
+    <>
+      <IntegerField name="retryMaxTimes" label={t.groups.maxRetries} hint={t.groups.maxRetriesHint} min={0} max={1000} required />
+      <Form.Item name="consumeEnable" valuePropName="checked">
+        <Checkbox>{t.groups.consumeEnable}</Checkbox>
+      </Form.Item>
+    </>
+  );
+}
+
+export function CreateGroup() {
+  const { t } = useI18n();
+  const create = async (values: Input<'POST group'>) => {
+    await call('POST group', values);
+    navigate(href('groups', { group: values.group }));
+  };
+  return (
+    <ActionDialog
+      needs={{ action: 'saveGroup' }}
+      label={t.groups.create}
+      submitLabel={t.common.create}
+      button={{ type: 'primary' }}
+      initialValues={{ retryMaxTimes: 16, consumeEnable: true }}
+      run={create}
+    >
+      <TextField name="group" label={t.terms.name} required />
+      <GroupFields />
+    </ActionDialog>
+  );
+}
 
 export function EditGroup({ group, settings }: GroupDetail) {
   const { t } = useI18n();
@@ -18,10 +53,7 @@ export function EditGroup({ group, settings }: GroupDetail) {
       initialValues={settings}
       run={(values) => call('PUT group', { ...values, group })}
     >
-      <IntegerField name="retryMaxTimes" label={t.groups.maxRetries} hint={t.groups.maxRetriesHint} min={0} max={1000} required />
-      <Form.Item name="consumeEnable" valuePropName="checked">
-        <Checkbox>{t.groups.consumeEnable}</Checkbox>
-      </Form.Item>
+      <GroupFields />
     </ActionDialog>
   );
 }
@@ -46,8 +78,13 @@ export function Unblock({ problem: { group, messageId, offsetMessageId, key } }:
   );
 }
 
-export function DeleteGroup({ group, lag, members }: GroupDetail) {
+export function DeleteGroup(detail: GroupDetail) {
   const { t, format } = useI18n();
+  const { group, lag, members } = detail;
+  const count = (value: number) => (isPartial(detail) ? t.common.unknown : format.number(value));
+  const letters = useApi('GET dead-letter-groups', {}).data;
+  const pending = letters && !isPartial(letters) ? (letters.groups.find((row) => row.group === group)?.pending ?? 0) : undefined;
+  const lettersStay = pending === 0 ? '' : ` ${t.groups.lettersStay(pending === undefined ? t.common.unknown : format.number(pending))}`;
   const remove = async ({ force }: { force?: boolean }) => {
     await call('DELETE group', { group, force });
     navigate(href('groups'));
@@ -57,7 +94,7 @@ export function DeleteGroup({ group, lag, members }: GroupDetail) {
       needs={{ action: 'deleteGroup', group }}
       name={group}
       canForce
-      loss={t.groups.loss(format.number(lag), members.length)}
+      loss={t.groups.loss(count(lag), count(members.length)) + lettersStay}
       run={remove}
     />
   );

@@ -135,7 +135,7 @@ function MemberCount({ members, messageModel }: GroupDetail) {
   const { t } = useI18n();
   return (
     <>
-      {members.length}
+      <Count value={members.length} />
       {messageModel && (
         <small title={t.groups.model}>{messageModel === 'BROADCASTING' ? t.groups.broadcasting : t.groups.clustering}</small>
       )}

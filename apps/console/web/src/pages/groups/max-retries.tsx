@@ -13,11 +13,12 @@ export function MaxRetries({ members, settings }: GroupDetail) {
     .flatMap((limit) => (typeof limit === 'number' ? limit : (settings?.retryMaxTimes ?? [])))
     .sort((a, b) => a - b);
   const ends = new Set([limits[0], limits.at(-1)].map((limit) => (limit === UNLIMITED ? t.groups.unlimited : format.number(limit))));
-  const isOwn = reported.some((limit) => typeof limit === 'number');
+  const isOfClient = reported.some((limit) => typeof limit === 'number');
+  const source = members.some(({ hasOwnRetryLimit }) => hasOwnRetryLimit) ? t.groups.setByListener : t.groups.clientDefault;
   return (
     <>
       {[...ends].join('–')}
-      {(isOwn || !isKnown) && <small>{isKnown ? t.groups.setByListener : t.groups.unlessSetByListener}</small>}
+      {(isOfClient || !isKnown) && <small>{isKnown ? source : t.groups.unlessSetByListener}</small>}
     </>
   );
 }

@@ -7,7 +7,7 @@ import { Panel } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import { Notice } from '../../components/status.js';
 import { call } from '../../api/call.js';
-import type { GroupDetail, ResetPreview } from '../../api/contract.js';
+import type { GroupDetail, Input, ResetPreview } from '../../api/contract.js';
 import { useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
 import { parseTime } from '../../i18n/times.js';
@@ -17,22 +17,27 @@ interface ResetValues {
   readonly target: 'time' | 'first' | 'last';
   readonly time?: string;
   readonly brokerName?: string;
+  readonly direction?: Input<'POST group/reset'>['direction'];
 }
 
 /** `undefined` while the form lacks the time. */
-function inputOf(group: string, { topic, target, time, brokerName }: ResetValues) {
+function inputOf(group: string, { topic, target, time, brokerName, direction }: ResetValues) {
   const to = target === 'time' ? parseTime(time) : target;
-  return to === undefined ? undefined : { group, topic, to, brokerName };
+  return to === undefined ? undefined : { group, topic, to, brokerName, direction: target === 'time' ? direction : undefined };
 }
 
-function Preview({ queues, repeated, skipped, expiredBefore }: ResetPreview) {
+function Preview({ queues, repeated, skipped, needsDirection, waitingRetries, expiredBefore }: ResetPreview) {
   const { t, format } = useI18n();
   const { queue, number } = useColumns();
   return (
     <>
-      <Notice tone={skipped > 0 || expiredBefore !== undefined ? 'warning' : 'info'} title={t.reset.preview}>
+      <Notice
+        tone={skipped > 0 || expiredBefore !== undefined ? 'warning' : 'info'}
+        title={needsDirection ? t.reset.needsDirection : t.reset.preview}
+      >
         <p>{t.reset.repeated(format.number(repeated))}</p>
         <p>{t.reset.skipped(format.number(skipped))}</p>
+        {waitingRetries !== 0 && <p>{t.reset.retries(waitingRetries === 'unknown' ? t.common.unknown : format.number(waitingRetries))}</p>}
         {expiredBefore !== undefined && <p>{t.reset.expired(format.time(expiredBefore))}</p>}
       </Notice>
       <Panel>
@@ -54,7 +59,12 @@ function TimeAndPreview({ group }: { group: string }) {
   const query = useApi('GET group/reset', input);
   return (
     <>
-      {values?.target === 'time' && <TimeField name="time" label={t.terms.time} required />}
+      {values?.target === 'time' && (
+        <>
+          <TimeField name="time" label={t.terms.time} required />
+          <ChoiceField name="direction" label={t.reset.direction} choices={t.reset.directions} required={query.data?.needsDirection} />
+        </>
+      )}
       {input && <Loaded query={query}>{(preview) => <Preview {...preview} />}</Loaded>}
     </>
   );

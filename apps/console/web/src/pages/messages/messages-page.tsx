@@ -54,9 +54,8 @@ function useListColumns(columns: Column<MessageRow>[], topic?: Column<MessageRow
   return useIsNarrow() ? [{ ...stored, width: undefined, height: cardHeight, render: card }] : columns;
 }
 
-function Found({ idOrKey }: { idOrKey: string }) {
+function useFoundColumns() {
   const { t } = useI18n();
-  const query = useApi('GET messages/find', { idOrKey }, polling.never);
   const { stored, tag, keys, body } = useMessageColumns();
   const { topic } = useColumns();
   const where: Column<FoundRow> = {
@@ -72,12 +71,33 @@ function Found({ idOrKey }: { idOrKey: string }) {
       ) : (
         <>
           {row.delay && <Badge tone="info">{t.messages.delayed}</Badge>}
+          {row.isInTransaction && <Badge tone="info">{t.messages.inTransaction}</Badge>}
           {topic.render?.(row)}
         </>
       );
     },
   };
-  const columns = useListColumns([stored, where, tag, keys, body], where);
+  return useListColumns([stored, where, tag, keys, body], where);
+}
+
+/** The matches that have not reached their topic yet, and that its list therefore lacks. */
+function Held({ topic, idOrKey }: { topic: string; idOrKey: string }) {
+  const { t } = useI18n();
+  const { messages = [] } = useApi('GET messages/find', { idOrKey, topic }, polling.slow).data ?? {};
+  const rows = messages.filter(({ delay, isInTransaction }) => delay ?? isInTransaction);
+  const columns = useFoundColumns();
+  if (rows.length === 0) return null;
+  return (
+    <Panel title={t.messages.held}>
+      <DataTable label={t.messages.held} rows={rows} columns={columns} rowKey={messageKey} />
+    </Panel>
+  );
+}
+
+function Found({ idOrKey }: { idOrKey: string }) {
+  const { t } = useI18n();
+  const query = useApi('GET messages/find', { idOrKey }, polling.never);
+  const columns = useFoundColumns();
   return (
     <>
       <Panel>
@@ -96,6 +116,7 @@ export default function MessagesPage() {
   const { t } = useI18n();
   const { topic, find, story } = useRoute().params;
   const filter = useFilter();
+  const idOrKey = filter.id ?? filter.key;
   const { stored, tag, keys, body, size } = useMessageColumns();
   const columns = useListColumns([stored, tag, keys, body, size]);
   const actions = (
@@ -122,6 +143,7 @@ export default function MessagesPage() {
       ) : (
         <TopicChoice />
       )}
+      {topic && idOrKey && <Held topic={topic} idOrKey={idOrKey} />}
       {!topic && <MessageDrawer />}
     </Page>
   );

@@ -6,6 +6,7 @@ import { Figures, Page, Panel } from '../../components/layout.js';
 import { Loaded, Problems } from '../../components/loaded.js';
 import { cardHeight, useIsNarrow } from '../../components/narrow.js';
 import { NoBrokers } from '../../components/no-brokers.js';
+import { RefusalNotice } from '../../components/refusal-notice.js';
 import { ReportedProblems } from '../../components/reported-problems.js';
 import { Notice } from '../../components/status.js';
 import { TimeChart } from '../../components/time-chart.js';
@@ -106,27 +107,31 @@ function Totals({ brokers }: Overview) {
       {refusingCount > 0 && <small>{t.overview.refusingCount(refusingCount)}</small>}
     </>
   );
+  // A broker keeps this count in memory.
+  const hasRestarted = masters.some(({ figures }) => (figures?.startedAt ?? 0) > new Date().setHours(0, 0, 0, 0));
+  const inToday = (
+    <>
+      {format.number(total(masters, 'inToday'))}
+      {hasRestarted && <small>{t.overview.sinceStart}</small>}
+    </>
+  );
   return (
     <Figures
       entries={[
         [t.overview.brokersUp, up],
         [t.overview.inRate, format.number(total(masters, 'inRate'))],
         [t.overview.outRate, format.number(total(running, 'outRate'))],
-        [t.overview.inToday, format.number(total(masters, 'inToday'))],
+        [t.overview.inToday, inToday],
         [t.overview.stored, format.bytes(total(running, 'commitLogBytes'))],
       ]}
     />
   );
 }
 
-function BrokerNotice({ broker: { brokerName, address, role, figures, failure }, brokers }: Overview & { broker: BrokerRow }) {
+function BrokerNotice({ broker, brokers }: Overview & { broker: BrokerRow }) {
   const { t } = useI18n();
-  if (figures?.refusal !== undefined)
-    return (
-      <Notice tone="bad" title={role === 'master' ? t.overview.refuses(brokerName) : t.overview.slaveRefuses(brokerName, address)}>
-        <p className="sentence">{figures.refusal}.</p>
-      </Notice>
-    );
+  const { brokerName, address, figures, failure } = broker;
+  if (figures?.refusal !== undefined) return <RefusalNotice {...broker} />;
   if (failure === undefined || failure.code === 'no-permission') return null;
   const isUnreachable = failure.code === 'broker-unreachable';
   const master = brokers.find((other) => other.brokerName === brokerName && other.role === 'master' && isUp(other));

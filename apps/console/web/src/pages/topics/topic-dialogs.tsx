@@ -1,6 +1,6 @@
 import { Checkbox, Form, Select } from 'antd';
 import { ActionDialog, DeleteDialog, rowButton } from '../../components/action-dialog.js';
-import { ChoiceField, IntegerField, TextField } from '../../components/fields.js';
+import { ChoiceField, IntegerField, TextField, useInteger } from '../../components/fields.js';
 import { Notice } from '../../components/status.js';
 import { call } from '../../api/call.js';
 import type { Input, TopicDetail, TopicOnBroker } from '../../api/contract.js';
@@ -19,8 +19,8 @@ type TopicValues = Input<'POST topic'> & { permission: Permission };
 
 function QueueFields({ current }: { current?: TopicOnBroker }) {
   const { t } = useI18n();
-  const writeQueues = Form.useWatch<number | undefined>('writeQueueNums') ?? 1;
-  const readQueues = Form.useWatch<number | undefined>('readQueueNums') ?? Infinity;
+  const writeQueues = useInteger('writeQueueNums') ?? 1;
+  const readQueues = useInteger('readQueueNums') ?? Infinity;
   const readByDefault = Math.max(writeQueues, current?.readQueueNums ?? 0, current?.writeQueueNums ?? 0);
   return (
     <>
@@ -69,14 +69,14 @@ export function CreateTopic() {
 
 function ShrinkWarning({ queues }: Pick<TopicDetail, 'queues'>) {
   const { t, format } = useI18n();
-  const readQueues = Form.useWatch<number | undefined>('readQueueNums') ?? Infinity;
+  const readQueues = useInteger('readQueueNums') ?? Infinity;
   const hidden = sum(queues, (queue) => (queue.queueId >= readQueues ? queue.maxOffset - queue.minOffset : 0));
   return hidden > 0 && <Notice tone="warning" title={t.topics.shrinkLoss(format.number(hidden))} />;
 }
 
 function MoveKeysField({ current }: { current: TopicOnBroker }) {
   const { t } = useI18n();
-  const writeQueues = Form.useWatch<number | undefined>('writeQueueNums') ?? current.writeQueueNums;
+  const writeQueues = useInteger('writeQueueNums') ?? current.writeQueueNums;
   return (
     <Form.Item name="moveKeys" valuePropName="checked" extra={writeQueues === current.writeQueueNums ? undefined : t.topics.keysMove}>
       <Checkbox>{t.topics.moveKeys}</Checkbox>
@@ -122,7 +122,7 @@ export function DeleteTopic({ topic, messages, groups, problems }: TopicDetail) 
       needs={{ action: 'deleteTopic', topic }}
       name={topic}
       canForce
-      loss={t.topics.loss(count, groups.join(', ') || t.common.none)}
+      loss={t.topics.loss(count, groups.join(', ') || (problems.length > 0 ? t.common.unknown : t.common.none))}
       run={remove}
     />
   );

@@ -5,6 +5,7 @@ import { useFailures } from '../../components/failures.js';
 import { Figures, Page, Panel } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
 import { Count } from '../../components/partial-data.js';
+import { RefusalNotice } from '../../components/refusal-notice.js';
 import type { TopicDetail, TopicOnBroker, TopicQueue } from '../../api/contract.js';
 import { polling, useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
@@ -35,6 +36,13 @@ function Producers({ topic }: { topic: string }) {
   );
 }
 
+/** A topic's own permission does not show that its broker takes no messages at all. */
+function Refusals({ brokers }: TopicDetail) {
+  const all = useApi('GET overview', {}).data?.brokers ?? [];
+  const masters = all.filter(({ brokerName, role }) => role === 'master' && brokers.some((own) => own.brokerName === brokerName));
+  return masters.map((master) => <RefusalNotice key={master.address} {...master} />);
+}
+
 function Detail({ detail }: { detail: TopicDetail }) {
   const { t } = useI18n();
   const { queue, group, number, time } = useColumns();
@@ -58,11 +66,12 @@ function Detail({ detail }: { detail: TopicDetail }) {
   ];
   return (
     <>
+      <Refusals {...detail} />
       <Figures
         entries={[
           [t.pages.messages, <Count value={detail.messages} />],
-          [t.terms.queues, detail.queues.length],
-          [t.pages.groups, detail.groups.length],
+          [t.terms.queues, <Count value={detail.queues.length} />],
+          [t.pages.groups, <Count value={detail.groups.length} />],
           [t.terms.type, type.ofTopic(detail)],
         ]}
       />

@@ -3,6 +3,7 @@ import { timeWidth, useColumns } from '../../components/columns.js';
 import type { Column } from '../../components/data-table.js';
 import { Page } from '../../components/layout.js';
 import { Loaded } from '../../components/loaded.js';
+import { Count, IsPartial, isPartial } from '../../components/partial-data.js';
 import { SearchTable } from '../../components/search-table.js';
 import { Badge } from '../../components/status.js';
 import type { TopicDetail, TopicRow } from '../../api/contract.js';
@@ -20,7 +21,7 @@ const tones = { normal: 'info', retry: 'warning', 'dead-letter': 'bad', system: 
 function Figure({ topic, show }: { topic: string; show: (detail: TopicDetail) => ReactNode }) {
   const { data, isPending } = useApi('GET topic', { topic }, polling.rare);
   if (isPending) return <span className="loading muted">…</span>;
-  return data?.brokers.length ? show(data) : '–';
+  return data?.brokers.length ? <IsPartial value={isPartial(data)}>{show(data)}</IsPartial> : '–';
 }
 
 function TopicList() {
@@ -35,10 +36,10 @@ function TopicList() {
   const columns: Column<TopicRow>[] = [
     useColumns().topic,
     figure(t.terms.type, 130, (detail) => <Badge tone={tones[detail.kind]}>{type.ofTopic(detail)}</Badge>),
-    { ...figure(t.pages.messages, 130, ({ messages }) => format.number(messages)), numeric: true },
+    { ...figure(t.pages.messages, 130, ({ messages }) => <Count value={messages} />), numeric: true },
     { ...figure(t.overview.inRate, 100, ({ inRate }) => format.number(inRate)), numeric: true },
-    { ...figure(t.terms.queues, 90, ({ queues }) => queues.length), numeric: true },
-    { ...figure(t.pages.groups, 90, ({ groups }) => groups.length), numeric: true },
+    { ...figure(t.terms.queues, 90, ({ queues }) => <Count value={queues.length} />), numeric: true },
+    { ...figure(t.pages.groups, 90, ({ groups }) => <Count value={groups.length} />), numeric: true },
     figure(t.topics.lastMessage, timeWidth, ({ queues }) => format.time(greatest(queues, (queue) => queue.lastStoredAt ?? 0) || undefined)),
     { title: t.common.actions, width: 100, render: ({ topic }) => <a href={href('messages', { topic })}>{t.topics.browse}</a> },
   ];

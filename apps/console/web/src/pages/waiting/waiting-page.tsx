@@ -67,8 +67,15 @@ export default function WaitingPage() {
         empty={t.waiting.noDelayed}
         query={delayed}
         columns={delayedColumns}
+        summary={(row) => `${t.waiting.due} ${format.time(row.dueAt)}`}
       />
-      <WaitingPanel label={t.waiting.transactions} empty={t.waiting.noTransactions} query={transactions} columns={transactionColumns} />
+      <WaitingPanel
+        label={t.waiting.transactions}
+        empty={t.waiting.noTransactions}
+        query={transactions}
+        columns={transactionColumns}
+        summary={(row) => <TransactionState {...row} />}
+      />
       <MessageDrawer />
     </Page>
   );

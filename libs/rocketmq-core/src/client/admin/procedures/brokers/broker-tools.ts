@@ -1,4 +1,3 @@
-import { isWriteable, SELF_TEST_TOPIC } from '../../../../protocol/index.js';
 import type { RemotingClient } from '../../../../remoting/index.js';
 import { InvalidInput } from '../../../errors.js';
 import { BrokerCalls } from '../../../instance/calls.js';
@@ -63,14 +62,12 @@ export function brokerTools(parts: AdminParts & WholeBrokerParts, admin: BrokerT
 
 /** The master with the name, and the others of its cluster, sorted by name. @throws InvalidInput, OperationFailed */
 export async function clusterOf(
-  { admin, topics, call }: BrokerTools,
+  { admin, cluster, call }: BrokerTools,
   name: string,
   limits: AdminCallLimits,
 ): Promise<{ broker: Master; others: Master[] }> {
   const [named] = await admin.metadata.masters({ ...limits, brokerName: name });
-  // Every broker has this topic, and only `wipeWritePerm` and `brokerPermission` close it.
-  const { queueDatas = [] } = (await topics.route(SELF_TEST_TOPIC, limits)) ?? {};
-  const closed = new Set(queueDatas.flatMap(({ brokerName, perm }) => (isWriteable(perm) ? [] : brokerName)));
+  const closed = await cluster.closedBrokers(limits);
   const masters = (await admin.metadata.masters({ ...limits, cluster: named?.cluster }))
     .map((master) => ({ ...master, isOpen: !closed.has(master.brokerName) }))
     .sort((a, b) => compareText(a.brokerName, b.brokerName));
