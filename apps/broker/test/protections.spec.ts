@@ -123,7 +123,9 @@ describe('a broker with a name server inside', () => {
     await restarted.stop();
     const changed = await start('third');
     expect(await changed.accepted()).toEqual(['third']);
-    await (await changed.adminWith('cluster-secret', 'cluster')).users.delete('admin', changed.broker);
+    const { users } = await changed.adminWith('cluster-secret', 'cluster');
+    await users.create({ username: 'successor', password: 'secret', userType: 'Super' }, changed.broker);
+    await users.delete('admin', changed.broker);
     expect(await changed.accepted()).toEqual([]);
   });
 

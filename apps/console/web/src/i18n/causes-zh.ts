@@ -36,6 +36,7 @@ const sentences: readonly (readonly [english: RegExp, chinese: string])[] = [
   [/the store cannot write/, '存储无法写入。请让磁盘恢复可写，或更换磁盘。'],
   [/Start the missing slaves/, '保持同步的副本不足。请启动缺少的从节点，或检查它们的日志以及与主节点的连接。'],
   [/^the user (.+) already exists/, '用户 $1 已存在。请换一个名称。'],
+  [/^The user is existed/, '该用户已存在。请换一个名称。'],
   [/^the user (.+) does not exist/, '用户 $1 不存在。'],
   [/^the user (.+) is the last administrator/, '$1 是最后一个管理员，不能禁用、删除或改为普通用户。请先创建另一个超级用户。'],
   [/^the username begins or ends with a space/, '用户名的开头或结尾有空格，该用户将无法登录。请删除空格。'],
