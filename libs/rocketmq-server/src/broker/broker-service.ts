@@ -27,7 +27,7 @@ export const STOP_TIMEOUT_MS = 5000;
 /** Lets tests replace the disk, the clock and other ports. */
 export type BrokerRuntime = Omit<BrokerOptions, 'config' | 'logger'>;
 
-const CONSOLE_GRACE_MS = 1000;
+const CONSOLE_GRACE_MS = 3000;
 
 export interface RunningConsole {
   readonly url: string;
