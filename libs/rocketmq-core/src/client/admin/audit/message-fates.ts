@@ -77,6 +77,8 @@ export function sharedScans(store: StoreReader, owner: string, limits: AdminCall
   };
 }
 
+const DELAY_TOPICS = [SCHEDULE_TOPIC, TIMER_TOPIC] as const;
+
 /** A copy can be stored by another broker than its message, whose clock may be behind. */
 const CLOCK_DIFFERENCE_MS = 5 * 60_000;
 
@@ -195,7 +197,7 @@ class FateSearch {
       const id = this.idOf(copy);
       if (id !== undefined && this.isLatest(site, id, copy)) this.settle(id, 'retrying');
     };
-    for (const topic of [SCHEDULE_TOPIC, TIMER_TOPIC])
+    for (const topic of DELAY_TOPICS)
       await this.scan(site, topic, visit, { shared: scans.delayed }).catch(async (error: unknown) => {
         if (!isNoPermission(error)) throw error;
         // These topics have the messages of all users. Our broker lets a user without the permission look up the retries of its own groups.
@@ -203,7 +205,7 @@ class FateSearch {
         for (const id of this.open) {
           const { records, notices } = await store.copies(site.address, topic, id, limits);
           if (notices.some(({ message }) => message === unindexed))
-            throw new OperationFailed('refused', `${unindexed}: turn the index on, or grant Sub and Get on the topic ${topic}`);
+            throw new OperationFailed('refused', `${unindexed}: turn the index on, or grant Sub and Get on ${DELAY_TOPICS.join(' and ')}`);
           records.filter((record) => isDelayedCopy(record, call.nameInCluster(group))).forEach(visit);
         }
       });
