@@ -210,7 +210,7 @@ describe('the order service, in any order of events', () => {
 
   it('audits every listener that changes the database, and finds nothing missing', async () => {
     const audits = await service.app.get(AuditService).run();
-    for (const { report } of audits) expect(report).toMatchObject({ complete: true, missingCount: 0 });
+    for (const { report } of audits) expect(report).toMatchObject({ complete: true, missingCount: 0, unaudited: [] });
     const audited = audits.flatMap(({ report }) => report?.listeners ?? []);
     const all = service.app
       .get(RocketMQListenerRegistry)

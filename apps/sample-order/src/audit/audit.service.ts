@@ -50,6 +50,7 @@ export class AuditService implements OnApplicationBootstrap, OnModuleDestroy {
     try {
       const report = await this.registry.audit(group, { since: new Date(Date.now() - PERIOD_MS), limit: 20, signal });
       if (!report.complete) this.logger.warn(`the audit of ${group} is incomplete: ${report.failures.join('; ')}`);
+      for (const listener of report.unaudited) this.logger.warn(`${listener} is not audited, because it lacks @Idempotent`);
       if (report.missingCount > 0) this.logger.error(`${group} has passed messages without effect. GET /health shows the repair`);
       return { group, report };
     } catch (cause) {
