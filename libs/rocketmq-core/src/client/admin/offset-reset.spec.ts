@@ -28,7 +28,7 @@ async function resetAtApache(memberCount: number, config: string) {
   const topics = { route: () => Promise.resolve(undefined) };
   const topicScope = () => Promise.resolve(BrokerScope.at('h:1'));
   const call = { broker, topicScope } as unknown as AdminCall;
-  const resets = new OffsetReset(call, topics as unknown as TopicAdmin, undefined as never, undefined as never, undefined as never);
+  const resets = new OffsetReset(call, topics as unknown as TopicAdmin, undefined as never, undefined as never);
   return resets.apply(await resets.check(resetRequest('G', 'T', {})));
 }
 

@@ -19,7 +19,7 @@ import { staticTopicRefusal } from '../instance/fetch-route.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { type BrokerScope, REPEAT_THERE } from './broker-scope.js';
 import { acrossBrokers, mapConcurrently, unlessCallRefused, unlessRefusedWith } from './cluster-result.js';
-import type { GroupAdmin } from './groups.js';
+import { GroupAdmin } from './groups.js';
 import { countsOf, directionRefusal, mayGoBothWays, planAt, type QueuePlan, type ResetOptions, type ResetRequest } from './reset-plan.js';
 import type { StoreReader } from './store-reader.js';
 import type { TopicAdmin } from './topics.js';
@@ -50,15 +50,16 @@ interface Positions {
 
 /** Sets the offsets of groups. Every method throws CallRefused and OperationFailed. */
 export class OffsetReset {
+  private readonly groups: GroupAdmin;
   private readonly unknown: UnknownNames;
 
   constructor(
     private readonly call: AdminCall,
     private readonly topics: TopicAdmin,
-    private readonly groups: GroupAdmin,
     private readonly store: StoreReader,
     private readonly offsets: Positions,
   ) {
+    this.groups = new GroupAdmin(call, topics);
     this.unknown = new UnknownNames(call, this.groups);
   }
 

@@ -33,7 +33,7 @@ export class OffsetAdmin {
     private readonly groups: GroupAdmin,
     private readonly store: StoreReader,
   ) {
-    this.resets = new OffsetReset(call, topics, groups, store, this);
+    this.resets = new OffsetReset(call, topics, store, this);
   }
 
   /**
