@@ -13,7 +13,8 @@ const isAdministrator = (user: User | undefined): boolean => user?.userType === 
 export function assertKeepsAdministrator(now: User, changed: User | undefined, all: readonly User[], settings: AccessSettings): void {
   if (!settings.authenticationEnabled || !isAdministrator(now) || isAdministrator(changed)) return;
   const innerUser = innerCredentials(settings)?.accessKey;
-  const isForPeople = ({ username }: User) => username !== innerUser || username === initialUsers(settings)[0]?.username;
+  const isShared = initialUsers(settings).filter(({ username }) => username === innerUser).length > 1;
+  const isForPeople = ({ username }: User) => username !== innerUser || isShared;
   if (all.some((user) => user.username !== now.username && isAdministrator(user) && isForPeople(user))) return;
   throw new RequestRejected(
     ResponseCode.INVALID_PARAMETER,
