@@ -162,7 +162,7 @@ export class RedriveRun {
 
   private async redrive(letter: DeadLetter, message: MessageExt, progress: RedriveProgress): Promise<void> {
     const { queue } = progress;
-    const { settings, routes, sender, sendTimeoutMs } = this.parts;
+    const { settings, routes, sender, lock, sendTimeoutMs } = this.parts;
     const redriven = await redrivenMessage(message, settings.group, queue, routes.get(queue.brokerName));
     if (redriven === undefined) return this.window.add({ letter, fate: 'unroutable', isAged: false });
     const handled = { letter, fate: 'redriven', isAged: this.checkAge(message) } as const;
@@ -171,8 +171,12 @@ export class RedriveRun {
     await this.pace();
     await progress.beforeSend?.();
     const { payload, target, orderKey } = redriven;
-    // Without the signal: an aborted send would leave it unknown whether the message was stored.
-    const send = () => sender.send(payload, target, { timeoutMs: sendTimeoutMs, needsConfirmation: true });
+    const send = async () => {
+      // The letter may have waited long for others with its key.
+      await lock?.hold();
+      // Without the signal: an aborted send would leave it unknown whether the message was stored.
+      await sender.send(payload, target, { timeoutMs: sendTimeoutMs, needsConfirmation: true });
+    };
     this.window.add(handled, { progress, queueOffset: message.queueOffset, size: payload.body.length, orderKey, send });
   }
 
