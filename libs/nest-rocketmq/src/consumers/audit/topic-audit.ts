@@ -129,7 +129,8 @@ export class TopicAudit {
 
   /** A stored key proves that the group had started only if no later message can have stored it, which rules out every business key. */
   private async firstProofIn(candidates: readonly Candidate[]): Promise<Candidate | undefined> {
-    for (const candidate of candidates) if (candidate.isHandledById && !(await this.run.snapshot.hasLaterCopy(candidate))) return candidate;
+    for (const candidate of candidates)
+      if (candidate.isHandledById && !(await this.run.snapshot.mayHaveLaterCopy(candidate))) return candidate;
     return undefined;
   }
 

@@ -22,9 +22,10 @@ import type { StorePeriod } from '../../reading/message-criteria.js';
 import { storedMessage } from '../../received-message.js';
 import type { AdminCall, AdminCallLimits } from '../admin-call.js';
 import type { ScopedBroker } from '../broker-scope.js';
-import { brokerFailure, unlessCallRefused } from '../cluster-result.js';
+import { brokerFailure } from '../cluster-result.js';
 import type { ClusterAdmin } from '../cluster.js';
 import type { GroupAdmin } from '../groups.js';
+import { unindexedNotice } from '../notices.js';
 import { gapEndOf } from '../reset-gap.js';
 import type { StoreReader, TopicQueue } from '../store-reader.js';
 import { type Fate, fatesOf, type PassedMessage, sharedScans } from './message-fates.js';
@@ -61,6 +62,8 @@ export class GroupSnapshot {
   knowsStoppedBrokers = true;
   private readonly brokers = new Map<string, ScopedBroker>();
   private readonly silent = new Set<string>();
+  /** The topics in which a search by id has failed. */
+  private readonly unsearchable = new Set<string>();
   private readonly queues = new Map<string, BrokerQueue[]>();
   private readonly offsets = new Map<string, number>();
   private readonly retryTopics = new Map<ScopedBroker, string[]>();
@@ -148,15 +151,22 @@ export class GroupSnapshot {
     return retainedMs;
   }
 
-  /** Whether the topic has a later message with the same id, such as a resent dead letter. Without an index, none is found. */
-  async hasLaterCopy({ messageId, queue: { topic }, storeTimestamp }: PassedMessage): Promise<boolean> {
-    let isFound = false as boolean;
-    for (const broker of new Set(this.queuesOf(topic).map((queue) => queue.broker)))
-      await this.attempt(broker, `the topic ${topic}`, async () => {
-        const copies = await this.parts.store.withId(broker.address, topic, messageId, this.limits).catch(unlessCallRefused);
-        isFound ||= copies?.some((copy) => copy.storeTimestamp > storeTimestamp) === true;
+  /** Whether the topic may have a later message with the same id, such as a resent dead letter. If a broker cannot tell, that is a failure. */
+  async mayHaveLaterCopy({ messageId, queue: { topic }, storeTimestamp }: PassedMessage): Promise<boolean> {
+    for (const broker of new Set(this.queuesOf(topic).map((queue) => queue.broker))) {
+      if (this.unsearchable.has(topic)) return true;
+      let isFound = false as boolean;
+      const isKnown = await this.attempt(broker, `the topic ${topic}`, async () => {
+        const { records, notices } = await this.parts.store.copies(broker.address, topic, messageId, this.limits);
+        const unindexed = unindexedNotice(broker.address).message;
+        if (notices.some(({ message }) => message === unindexed))
+          throw new OperationFailed('refused', `${unindexed}, so the start of the group is unknown: turn the index on`);
+        isFound = records.some((copy) => copy.storeTimestamp > storeTimestamp);
       });
-    return isFound;
+      if (!isKnown) this.unsearchable.add(topic);
+      if (isFound || !isKnown) return true;
+    }
+    return false;
   }
 
   /**

@@ -142,8 +142,8 @@ class FateSearch {
         if (!this.source.isPassed({ queue, queueOffset: copy.queueOffset })) return this.settle(id, 'retrying');
         this.notePassed(site, id, copy);
         if (pops) this.places.set(this.placeOf(queue, copy.queueOffset), id);
-        const letter = propertyIn(copy, REDRIVEN_FROM);
-        if (letter !== undefined) this.resent.add(letterPlaceIn(letter));
+        const from = propertyIn(copy, REDRIVEN_FROM) ?? '';
+        if (this.namesOwnLetter(from)) this.resent.add(letterPlaceIn(from));
       });
     }
   }
@@ -164,14 +164,13 @@ class FateSearch {
 
   /** Finds the letters that were resent to their topic. The group also receives a copy that was made from the letter of another group. */
   async readResent(site: Site): Promise<void> {
-    const { call, group, pops, scans } = this.source;
+    const { pops, scans } = this.source;
     const unresent = [...this.letters.values()].flat().filter((letter) => !this.isResent(letter));
     if (unresent.length === 0) return;
-    const ownPrefix = `${dlqTopic(call.nameInCluster(group))}@`;
     const visit = (copy: MessageExt, queue: MessageQueue) => {
       const [id, from = ''] = [this.idOf(copy), propertyIn(copy, REDRIVEN_FROM)];
       if (id === undefined) return;
-      const isOwn = from.startsWith(ownPrefix) || from.startsWith(`${dlqTopic(group)}@`);
+      const isOwn = this.namesOwnLetter(from);
       const isBefore = (letter: Letter) =>
         (isOwn && letter.places.includes(letterPlaceIn(from))) ||
         (letter.storeTimestamp < copy.storeTimestamp && letter.redrivenFrom !== from);
@@ -226,6 +225,12 @@ class FateSearch {
     for (const topic of new Set(site.leaseLogs.map(({ queue }) => queue.topic)))
       await this.scan(site, topic, visit, { shared: this.source.scans.leases });
     for (const [lease, id] of leases) if (!acknowledged.has(lease)) this.settle(id, 'waiting');
+  }
+
+  /** A message that another group has resent to the topic names a place among the letters of that group. */
+  private namesOwnLetter(redrivenFrom: string): boolean {
+    const { call, group } = this.source;
+    return [group, call.nameInCluster(group)].some((name) => redrivenFrom.startsWith(`${dlqTopic(name)}@`));
   }
 
   /** Returns the deliveries of the wanted messages to which a record refers, each with its message id. */
