@@ -28,11 +28,11 @@ export function abortedCalls(world: World): void {
     expect(await service.effects()).toEqual([2]);
   });
 
-  /** Delivers a message while the application holds all 7 transactions that the pool allows. */
+  /** Delivers a message while the application holds all 9 transactions that the pool allows. */
   async function waitingCall() {
     const [delivered, ending] = [signal(), signal()];
     const service = await world.start({ rocketmq: { drainTimeoutMs: 1 } });
-    const fillSlots = (work: () => Promise<void>) => Promise.all(Array.from({ length: 7 }, () => service.database.transaction(work)));
+    const fillSlots = (work: () => Promise<void>) => Promise.all(Array.from({ length: 9 }, () => service.database.transaction(work)));
     const holders = fillSlots(() => ending.fired);
     const key = () => {
       delivered.fire();
@@ -50,7 +50,7 @@ export function abortedCalls(world: World): void {
       let open = 0;
       await fillSlots(() => {
         open += 1;
-        return eventually(() => open === 7);
+        return eventually(() => open === 9);
       });
       return calls;
     };
