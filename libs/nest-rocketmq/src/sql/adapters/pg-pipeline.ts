@@ -2,6 +2,7 @@
 // sent before one Sync message, so the server skips the second if the first fails ("Pipelining" in the manual of the protocol).
 // `pg` can pipeline only if the application's pool was created that way, so this file works on the undocumented protocol object of a client.
 // Wrappers of `client.query` are not affected. With any other client, each statement takes its own round trip.
+import type { DeferredStatement } from '../base/database-adapter.js';
 import { OPENING_STATEMENT, type Pipeline } from '../base/interception.js';
 import { hasMethods } from './pools.js';
 
@@ -21,15 +22,15 @@ interface Client {
 
 /** `pg` sends a text without values in the simple protocol, which cannot be pipelined. These texts have the same meaning in the extended one. */
 const SINGLE_STATEMENT = /^\s*(SELECT|INSERT|UPDATE|DELETE|COMMIT|ROLLBACK)\b[^;$]*;?$/i;
-const CONFIRMATIONS: readonly unknown[] = ['parseComplete', 'bindComplete', 'commandComplete'];
+const CONFIRMATIONS: readonly unknown[] = ['parseComplete', 'bindComplete', 'dataRow', 'commandComplete'];
 const IN_TRANSACTION = 'T';
 
 class PgPipeline implements Pipeline {
   mayDeferBegin: (() => boolean) | undefined;
   private readonly original: Pick<Wire, 'query' | 'parse' | 'bind' | 'emit'>;
-  private readonly deferred: string[] = [];
-  /** The number of deferred statements that have been sent and have not completed. */
-  private running = 0;
+  private readonly deferred: DeferredStatement[] = [];
+  /** The deferred statements that have been sent and have not completed. */
+  private readonly running: DeferredStatement[] = [];
   /** A text for the simple protocol that waits for the deferred statements. */
   private waitingText: string | undefined;
   private status: unknown = IN_TRANSACTION;
@@ -54,9 +55,9 @@ class PgPipeline implements Pipeline {
     return this.deferred.length > 0;
   }
 
-  defer(text: string): boolean {
+  defer(statement: DeferredStatement): boolean {
     if (this.status !== IN_TRANSACTION || this.client.readyForQuery !== true) return false;
-    this.deferred.push(text);
+    this.deferred.push(statement);
     return true;
   }
 
@@ -66,7 +67,7 @@ class PgPipeline implements Pipeline {
     if (this.deferred.length === 0) return void this.original.query(text);
     wire.stream.cork();
     this.sendDeferred();
-    if (SINGLE_STATEMENT.test(text)) this.send(text, true);
+    if (SINGLE_STATEMENT.test(text)) this.send({ text }, true);
     else this.waitingText = text;
     wire.sync();
     wire.stream.uncork();
@@ -74,34 +75,39 @@ class PgPipeline implements Pipeline {
 
   /** Libraries send their own BEGIN, so they get the response that the server would have given. */
   private deferOpening(text: string): void {
-    this.deferred.push(text);
+    this.deferred.push({ text });
     void Promise.resolve().then(() => this.wire.emit('readyForQuery', { status: IN_TRANSACTION }));
   }
 
   private sendDeferred(): void {
-    this.running += this.deferred.length;
-    for (const text of this.deferred) this.send(text, false);
+    this.running.push(...this.deferred);
+    for (const statement of this.deferred) this.send(statement, false);
     this.deferred.length = 0;
   }
 
-  private send(text: string, mayHaveRows: boolean): void {
+  private send({ text, values = [] }: DeferredStatement, describesRows: boolean): void {
     this.original.parse({ text });
-    this.original.bind({});
-    if (mayHaveRows) this.wire.describe({ type: 'P' });
+    this.original.bind({ values });
+    if (describesRows) this.wire.describe({ type: 'P' });
     this.wire.execute({});
   }
 
   private receive(event: unknown[]): unknown {
     const [name, message] = event;
-    if (this.running > 0 && CONFIRMATIONS.includes(name)) {
-      if (name === 'commandComplete') this.running -= 1;
+    const [running] = this.running;
+    if (running !== undefined && CONFIRMATIONS.includes(name)) {
+      if (name === 'dataRow') running.onRow?.((message as { readonly fields: (string | null)[] }).fields);
+      if (name === 'commandComplete') this.running.shift();
       return true;
     }
     // The next statement gets this error. Its caller could catch it, and continue without the transaction or savepoint.
-    if (this.running > 0 && name === 'errorMessage') this.wire.stream.destroy();
-    if (name !== 'readyForQuery') return this.original.emit(...event);
+    if (running !== undefined && name === 'errorMessage') this.wire.stream.destroy();
+    return name === 'readyForQuery' ? this.receiveReady(event) : this.original.emit(...event);
+  }
+
+  private receiveReady(event: unknown[]): unknown {
     const { waitingText } = this;
-    this.status = (message as { readonly status?: string } | undefined)?.status;
+    this.status = (event[1] as { readonly status?: string } | undefined)?.status;
     this.waitingText = undefined;
     return waitingText === undefined ? this.original.emit(...event) : this.original.query(waitingText);
   }

@@ -197,8 +197,12 @@ export interface OutboxSql extends TableSql {
   lockAndInsert(query: Query, keys: readonly string[], rows: readonly OutboxRow[]): Promise<void>;
   /** The last step before COMMIT: locks the sorted keys, and moves those of the marked rows that still exist behind all other rows. */
   moveToEnd(query: Query, keys: readonly string[], marks: readonly string[], turnsById: Readonly<Record<string, number>>): Promise<void>;
-  /** Runs the work under the lock of the relay, which ends with the transaction. @returns undefined while another relay has the lock */
-  asRelay<T>(query: Query, work: () => Promise<T>): Promise<T | undefined>;
+  /**
+   * Runs the work under the lock of the relay, which ends with the transaction.
+   * @param work must begin with a read on the query that it is given. That read may carry the request for the lock, and rejects if it is refused
+   * @returns undefined while another relay has the lock
+   */
+  asRelay<T>(query: Query, work: (locked: Query) => Promise<T>): Promise<T | undefined>;
   /** At most `limit` held rows, and as many others. */
   scan(query: Query, scope: RowScope, range: RowRange): Promise<readonly PageRow[]>;
   /** The complete rows at these positions, unless they were given up. */

@@ -1,3 +1,4 @@
+import type { DeferredStatement } from './database-adapter.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 
@@ -37,8 +38,8 @@ export interface SavepointDriver {
 
 /** Sends statements in the round trip of the next one. If such a statement fails, the next one does not run, and the connection is closed. */
 export interface Pipeline {
-  /** @param text has neither values nor rows @returns false if the caller has to send the statement itself */
-  defer(text: string): boolean;
+  /** @returns false if the caller has to send the statement itself */
+  defer(statement: DeferredStatement): boolean;
   readonly hasDeferred: boolean;
   /** Is asked for the opening statements of the connection's later transactions, in the context of the code that sends them. */
   mayDeferBegin: (() => boolean) | undefined;

@@ -192,7 +192,7 @@ function relaying(
       await limitIdleTime(query, String(RELAY_IDLE_SECONDS));
       // Relays take turns. The snapshot begins with the first read after the lock, so it lacks the rows that the previous relay has sent.
       await locks.lockRelay(query);
-      return work();
+      return work(query);
     },
     handle: 'position',
     scan: async (query, scope, range) => messagesIn<PageRow>(await query(scanRows(table, scope, range))),

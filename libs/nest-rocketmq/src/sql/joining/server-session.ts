@@ -173,7 +173,7 @@ export class ServerSession {
 
   /** For a statement without a result, which may wait for the next round trip. */
   private async tell(text: string): Promise<void> {
-    if (this.connection?.pipeline?.defer(text) !== true) await this.ask(text);
+    if (this.connection?.pipeline?.defer({ text }) !== true) await this.ask(text);
   }
 
   /** Runs a statement in the turn of the caller. */

@@ -25,6 +25,9 @@ const BATCH_MS = (RELAY_IDLE_SECONDS * 1000) / 4;
 /** After an error, PostgreSQL refuses every statement until the transaction or a savepoint is rolled back. Prisma has the code only in its message. */
 const isAborted = (error: unknown) => (Object(error) as { code?: unknown }).code === '25P02' || String(error).includes('25P02');
 
+const withoutDeferring = (query: Query): Query =>
+  Object.assign((text: string, values?: unknown[]) => query(text, values), { resets: query.resets });
+
 /** The outbox on a DatabaseAdapter. Each batch of the relay is one transaction, which needs no session and so works with every ORM and pooler. */
 export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore {
   onAppend: (() => void) | undefined;
@@ -33,6 +36,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   mayReorder = true;
   /** Whether messages have been committed since the last batch began. */
   private hasNewCommit = false;
+  private hasBatchFailed = false;
   private readonly followed = new WeakMap<OwnTransaction, { readonly query: Query; readonly steps: CommitSteps }>();
   private relayLevel: 'REPEATABLE READ' | undefined;
   private readonly reportEnd = (isCommitted: boolean) => {
@@ -141,7 +145,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
         endMs = clock.monotonic() + BATCH_MS;
         return result;
       };
-      const rows = new OutboxRows(this.sql, renewing, this.sent?.keep);
+      const rows = new OutboxRows(this.sql, Object.assign(renewing, { defer: query.defer }), this.sent?.keep);
       const lease: RowsLease = {
         get lost() {
           return hasEnded || clock.monotonic() > endMs;
@@ -149,13 +153,21 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
         relayRows: (scope) => Promise.resolve(rows.forRelay(scope)),
         firstHeldAt: (scope) => rows.firstHeldAt(scope),
       };
-      return this.sql.asRelay(query, () => work(lease));
+      return work(lease);
     };
     const followsCommit = this.hasNewCommit;
     this.hasNewCommit = false;
-    return this.runner
-      .maintain(run, UPKEEP_TIMEOUT_MS, { followsCommit, isolationLevel: this.relayLevel })
-      .finally(() => (hasEnded = true));
+    // The failure of a deferred statement costs the connection, and hides from the watchdog that its server is read-only.
+    const mayDefer = followsCommit && !this.hasBatchFailed;
+    const lockAndRun = (query: Query) => this.sql.asRelay(mayDefer ? query : withoutDeferring(query), run);
+    try {
+      this.hasBatchFailed = true;
+      const result = await this.runner.maintain(lockAndRun, UPKEEP_TIMEOUT_MS, { followsCommit, isolationLevel: this.relayLevel });
+      this.hasBatchFailed = false;
+      return result;
+    } finally {
+      hasEnded = true;
+    }
   }
 
   backlog(scope: OutboxScope): Promise<OutboxState> {
