@@ -9,9 +9,9 @@ import { laggingGroup, resetDirectionSuite } from './reset-direction.suite.js';
 let cluster: Cluster;
 let client: ClientInstance;
 
-function useCluster(useServerSideResetOffset: boolean): void {
+function useCluster(useServerSideResetOffset: boolean, accessMessageInMemoryMaxRatio = 40): void {
   beforeAll(async () => {
-    cluster = await Cluster.start(['broker-a'], { useServerSideResetOffset });
+    cluster = await Cluster.start(['broker-a'], { useServerSideResetOffset, accessMessageInMemoryMaxRatio });
     client = await cluster.client();
   });
   afterAll(() => cluster.stop());
@@ -22,6 +22,27 @@ const subscriber = (name: string) => ({ group: name, subscriptions: new Map([[na
 describe('the direction of a reset at a broker that passes it to the consumers', () => {
   useCluster(false);
   resetDirectionSuite(() => client, 'passed');
+});
+
+describe('a backward reset in old queues, which a new group would start at their end', () => {
+  useCluster(true, 0);
+
+  it('is refused until the group has an offset', async () => {
+    const { offsets, groups } = client.admin();
+    const { to, queues } = await laggingGroup(client, 'old');
+    await groups.createOrUpdate({ groupName: 'new' });
+    const backward = { to, direction: 'backward' } as const;
+    const refusal = 'group new has no offsets in old yet';
+    await expect(offsets.previewReset('new', 'old', backward)).rejects.toThrow(refusal);
+    await expect(offsets.reset('new', 'old', backward)).rejects.toThrow(refusal);
+    const mqadmin = new TestClient(() => cluster.broker().address, 'mqadmin', []);
+    const { remark } = await mqadmin.call(InvokeBrokerToResetOffset, { topic: 'old', group: 'new', timestamp: to, isForce: false });
+    await mqadmin.close();
+    expect(remark).toContain(refusal);
+    await offsets.commit('new', queues[0], 4);
+    await offsets.reset('new', 'old', backward);
+    expect(await Promise.all(queues.map((queue) => offsets.consumerOffset('new', queue)))).toEqual([2, undefined]);
+  });
 });
 
 describe('the direction of a reset', () => {
@@ -90,6 +111,15 @@ describe('the direction of a reset', () => {
     await client.pushConsumer({ ...subscriber('caches'), messageModel: 'BROADCASTING', onMessage: () => undefined }).start();
     await expect(offsets.reset('caches', 'caches', { to, direction: 'backward' })).rejects.toThrow('broadcasting group caches');
     expect(await offsets.reset('caches', 'caches', { to: 0 })).toHaveLength(2);
+  });
+
+  it('reports a mistyped group, queue or offset, although a backward reset would move nothing', async () => {
+    const { offsets } = client.admin();
+    const { to, queues } = await laggingGroup(client, 'typos');
+    const reset = (group: string, options: ResetOptions) => offsets.reset(group, 'typos', { ...options, direction: 'backward' });
+    await expect(reset('typo', { to })).rejects.toThrow('group typo does not exist');
+    await expect(reset('typos', { to, queue: { ...queues[0], queueId: 7 } })).rejects.toMatchObject({ field: 'queue' });
+    await expect(reset('typos', { queue: queues[0], offset: 99 })).rejects.toMatchObject({ field: 'offset' });
   });
 
   it.each([{ direction: 'back' }, { direction: 'forward', force: false }])('refuses %j', async (options) => {

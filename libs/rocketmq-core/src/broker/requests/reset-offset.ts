@@ -110,6 +110,11 @@ async function resetHere(request: ResetRequest, options: ResetOffsetOptions): Pr
     const next = isBackward(request) ? resets.rewind(position, target) : target;
     return next < 0 ? [] : [[queue, next]];
   });
+  // Such a group may start at the end, and would then miss the messages that the caller wants it to receive.
+  if (offsetTable.length === 0 && targets.some(([{ queueId }, target]) => target < options.store.maxQueueOffset(topic, queueId))) {
+    const remark = `group ${group} has no offsets in ${topic} yet, so it cannot be moved backward: use force to let it start at that position`;
+    return { code: ResponseCode.SYSTEM_ERROR, remark };
+  }
   await offsetsSaved();
   return { code: ResponseCode.SUCCESS, body: encodeResetOffsetBody({ offsetTable }) };
 }

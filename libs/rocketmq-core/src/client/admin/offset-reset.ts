@@ -20,7 +20,18 @@ import type { AdminCall, AdminCallLimits } from './admin-call.js';
 import { type BrokerScope, REPEAT_THERE } from './broker-scope.js';
 import { acrossBrokers, mapConcurrently, unlessCallRefused, unlessRefusedWith } from './cluster-result.js';
 import { GroupAdmin } from './groups.js';
-import { countsOf, directionRefusal, mayGoBothWays, planAt, type QueuePlan, type ResetOptions, type ResetRequest } from './reset-plan.js';
+import {
+  assertPlace,
+  assertStarted,
+  countsOf,
+  directionRefusal,
+  hasNotStarted,
+  mayGoBothWays,
+  planAt,
+  type QueuePlan,
+  type ResetOptions,
+  type ResetRequest,
+} from './reset-plan.js';
 import type { StoreReader } from './store-reader.js';
 import type { TopicAdmin } from './topics.js';
 import { UnknownNames } from './unknown-names.js';
@@ -80,7 +91,16 @@ export class OffsetReset {
       ...items,
       ...unread.map(({ address, error }) => [address, error] as const),
     ]);
-    return { request, scope, plans };
+    const checked = { request, scope, plans };
+    if (direction === 'backward' && items.length > 0 && failures.length === 0) await this.assertRewindable(request, queuePlansOf(checked));
+    return checked;
+  }
+
+  /** A backward reset sends no request for a queue that stays, so no broker would report a mistake. */
+  private async assertRewindable(request: ResetRequest, plans: readonly QueuePlan[]): Promise<void> {
+    assertPlace(request, plans);
+    if (hasNotStarted(plans)) refuse(await this.unknown.checkGroup(request.group, request.limits));
+    assertStarted(request, plans);
   }
 
   /** @throws InvalidInput if these resets of a group have no direction, and together would both repeat and skip messages */

@@ -1,6 +1,7 @@
 import type { MessageQueue } from '../../protocol/index.js';
 import { choiceOption, ranged, switchOption } from '../config/ranges.js';
 import { InvalidInput } from '../errors.js';
+import { queueText } from '../message-queues.js';
 import type { AdminCallLimits } from './admin-call.js';
 import { mapConcurrently } from './cluster-result.js';
 import { sumOf } from './rows.js';
@@ -42,6 +43,8 @@ export interface ResetRequest extends Pick<ResetOptions, 'direction' | 'brokerNa
 export interface QueuePlan extends TopicQueue {
   /** The committed offset; 0 when the group has none. */
   readonly current: number;
+  /** Set if the broker knows no position, so that the consumers will choose one. */
+  readonly isOpen: boolean;
   /** The requested position, whatever the direction. */
   readonly wanted: number;
   readonly target: number;
@@ -81,8 +84,9 @@ export async function planAt(store: StoreReader, address: string, request: Reset
     // A 4.x broker answers with its last message if all are earlier.
     const isAfterLast = found?.isExact === false && lastUpdateTimestamp < found.timestamp;
     const wanted = offset ?? (found === undefined || isAfterLast ? maxOffset : found.offset);
-    const { offset: current = 0, popCursor } = await store.progress(address, queue, group, limits);
-    return { ...stored, current, wanted, timestamp: found?.timestamp, ...moveOf({ ...stored, current, wanted }, popCursor, request) };
+    const { offset: committed, popCursor } = await store.progress(address, queue, group, limits);
+    const place = { ...stored, current: committed ?? 0, wanted };
+    return { ...place, isOpen: committed === undefined, timestamp: found?.timestamp, ...moveOf(place, popCursor, request) };
   });
 }
 
@@ -99,6 +103,25 @@ function moveOf(
   const isHeld = direction === 'backward' ? wanted > current : direction === 'forward' && wanted < readEnd;
   if (isHeld) return { target: current, keepsLeases: false, repeated: 0, skipped: 0 };
   return { target: wanted, keepsLeases: false, repeated: Math.max(0, readEnd - wanted), skipped: Math.max(0, wanted - from) };
+}
+
+/** @param plans those of all brokers of the request @throws InvalidInput for a queue or an offset that does not exist */
+export function assertPlace({ queue, offset }: ResetRequest, plans: readonly QueuePlan[]): void {
+  if (queue !== undefined && plans.length === 0) throw new InvalidInput('queue', `queue ${queueText(queue)} does not exist`);
+  if (offset !== undefined) for (const { minOffset, maxOffset } of plans) ranged('offset', offset, 0, [minOffset, maxOffset]);
+}
+
+export const hasNotStarted = (plans: readonly QueuePlan[]): boolean => plans.every(({ current }) => current === 0);
+
+/**
+ * A new group may start at the beginning of a queue, where the reset would skip messages, or at its end, where it would miss them without the reset.
+ * @throws InvalidInput if the reset is backward, and would have to guess which of the two applies
+ */
+export function assertStarted({ group, topic, direction }: ResetRequest, plans: readonly QueuePlan[]): void {
+  const isAtStake = ({ isOpen, wanted, maxOffset }: QueuePlan) => isOpen && wanted < maxOffset;
+  if (direction !== 'backward' || !hasNotStarted(plans) || !plans.some(isAtStake)) return;
+  const remedy = 'omit the direction to let it start at that position, or start the group first';
+  throw new InvalidInput('direction', `group ${group} has no offsets in ${topic} yet, so it cannot be moved backward: ${remedy}`);
 }
 
 export const countsOf = (plans: readonly QueuePlan[]) => ({

@@ -1,7 +1,4 @@
 import { type MessageQueue, popRetryTopics, retryTopic, topicProblem } from '../../protocol/index.js';
-import { ranged } from '../config/ranges.js';
-import { InvalidInput } from '../errors.js';
-import { queueText } from '../message-queues.js';
 import type { AdminCall } from './admin-call.js';
 import { ClusterAdmin } from './cluster.js';
 import { acrossBrokers, type BrokerAddress, type ClusterResult } from './cluster-result.js';
@@ -9,7 +6,7 @@ import { DelayedAdmin } from './delayed.js';
 import type { GroupAdmin } from './groups.js';
 import { backlogOf } from './queue-lags.js';
 import { gapEndOf } from './reset-gap.js';
-import { countsOf, directionRefusal, mayGoBothWays, planAt, type ResetRequest } from './reset-plan.js';
+import { assertPlace, assertStarted, countsOf, directionRefusal, mayGoBothWays, planAt, type ResetRequest } from './reset-plan.js';
 import { sumOf } from './rows.js';
 import type { StoreReader } from './store-reader.js';
 
@@ -47,7 +44,7 @@ interface PreviewParts {
 
 export async function previewReset(parts: PreviewParts, request: ResetRequest): Promise<ResetPreview> {
   const { call, store } = parts;
-  const { group, topic, timestamp: timeMs, queue: only, offset, limits } = request;
+  const { group, topic, timestamp: timeMs, queue: only, limits } = request;
   const chosen = only === undefined ? request.brokerNames : [only.brokerName];
   const brokers = (await store.brokersOf(topic, limits)).filter(({ brokerName }) => chosen?.includes(brokerName) ?? true);
   const gapEnds: number[] = [];
@@ -57,9 +54,10 @@ export async function previewReset(parts: PreviewParts, request: ResetRequest): 
     if (gapEnd !== undefined) gapEnds.push(gapEnd);
     return queues;
   });
-  if (only !== undefined && plans.length + failures.length === 0)
-    throw new InvalidInput('queue', `queue ${queueText(only)} does not exist`);
-  if (offset !== undefined) for (const { minOffset, maxOffset } of plans) ranged('offset', offset, 0, [minOffset, maxOffset]);
+  if (failures.length === 0) {
+    assertPlace(request, plans);
+    assertStarted(request, plans);
+  }
   const counts = countsOf(plans);
   const answering = brokers.filter(({ address }) => !failures.some((failure) => failure.address === address));
   return {
