@@ -12,12 +12,14 @@ const TIMEOUT_MS = 30_000;
 
 /**
  * Sends a request that asks for all values of the handler's stream.
+ * @param controller owns the signal in the draft, and is aborted when a value cannot be read
  * @param onValue gets each value in order. The last one is undefined when the stream has ended without a further value
  * @throws the error of the handler as Nest's transports deliver it, which is usually a plain object; otherwise as `sendAndReceive`
  */
 export async function streamedRequest(
   connection: RocketMQConnection,
   draft: Draft,
+  controller: AbortController,
   onValue: (value: unknown, isLast: boolean) => Promise<void>,
 ): Promise<void> {
   assertGeneratedId(draft.options, 'a request');
@@ -31,16 +33,15 @@ export async function streamedRequest(
   };
 
   const sequence = new ReplySequence();
-  const unreadable = new AbortController();
   let emitted = Promise.resolve();
   const roleOf = (reply: ReplyMessage) => {
     const role = sequence.roleOf(reply);
     if (role !== 'partial') return role;
     emitted = emitted.then(() => emit(reply, false));
-    emitted.catch(() => unreadable.abort());
+    emitted.catch(() => controller.abort());
     return role;
   };
-  const signal = AbortSignal.any([unreadable.signal, ...(options.signal === undefined ? [] : [options.signal])]);
+  const { signal } = controller;
 
   const message = await outgoingMessage({ ...draft, options }, connection);
   await turnOf(connection, { ...draft, options });

@@ -24,7 +24,8 @@ export interface ReplyRegistrationParts {
  * the client.
  */
 export class ReplyRegistration {
-  private readonly done = new Map<string, Promise<void>>();
+  private readonly running = new Map<string, Promise<void>>();
+  private readonly done = new Set<string>();
   private isBehindProxy = false;
 
   constructor(private readonly parts: ReplyRegistrationParts) {}
@@ -35,15 +36,18 @@ export class ReplyRegistration {
   }
 
   /**
-   * Resolves when the brokers are registered; later calls for the topic resolve at once. Brokers that join the cluster later get heartbeats when
-   * their routes are known. @throws OperationFailed when no name server answers
+   * Resolves when the brokers are registered. Brokers that join the cluster later get heartbeats when their routes are known.
+   * @returns undefined when there is no need to wait
+   * @throws OperationFailed when no name server answers
    */
-  ensure(topic: string): Promise<void> {
-    let registered = this.done.get(topic);
+  ensure(topic: string): Promise<void> | undefined {
+    if (this.done.has(topic)) return undefined;
+    let registered = this.running.get(topic);
     if (registered === undefined) {
       registered = this.register(topic);
-      this.done.set(topic, registered);
-      registered.catch(() => this.done.delete(topic));
+      this.running.set(topic, registered);
+      const forget = () => this.running.delete(topic);
+      registered.then(forget, forget);
     }
     return registered;
   }
@@ -53,6 +57,7 @@ export class ReplyRegistration {
     await routes.publishQueues(topic, defaults);
     await Promise.all(table.clustersOf(topic).map((cluster) => routes.refresh(replyTopic(cluster))));
     [this.isBehindProxy] = await Promise.all([this.parts.isProxy(), beat()]);
+    this.done.add(topic);
   }
 }
 
