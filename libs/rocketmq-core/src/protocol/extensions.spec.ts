@@ -9,6 +9,7 @@ describe('the extensions of the protocol', () => {
       OMIT_PASSWORDS: 'omitPasswords',
       REPLY_CHECK: 'NEST_REPLY_CHECK',
       REPLY_GROUP: 'NEST_REPLY_GROUP',
+      RESENT_REQUEST: 'NEST_RESENT',
       DEFAULT_RESERVED_HOURS: 72,
       FORWARD_FIELD: 'forwardStep',
       FORWARD_POLLING: 'forwardPolling',

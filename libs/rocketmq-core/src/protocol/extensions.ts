@@ -49,6 +49,8 @@ export const MAY_BE_STORED_REMARK = 'may be stored';
  * to another request.
  */
 export const ACCEPTS_CHECKS = 'NEST_ACCEPTS_CHECKS';
+/** A property of a request that its sender has sent again, although an earlier attempt may have stored it. */
+export const RESENT_REQUEST = 'NEST_RESENT';
 /** A property that turns a reply into a check, which is a question to the requester. */
 export const REPLY_CHECK = 'NEST_REPLY_CHECK';
 /** A property of replies and checks that names the responder's consumer group. */

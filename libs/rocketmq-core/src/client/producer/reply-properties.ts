@@ -1,4 +1,4 @@
-import { ACCEPTS_CHECKS, PropertyName, REPLY_CHECK, replyTopic } from '../../protocol/index.js';
+import { ACCEPTS_CHECKS, appendProperty, PropertyName, propertyOf, REPLY_CHECK, replyTopic, RESENT_REQUEST } from '../../protocol/index.js';
 import { InvalidInput } from '../errors.js';
 import type { OutgoingMessage, ReceivedMessage, ReplyAddress } from '../message-types.js';
 
@@ -16,6 +16,10 @@ export function requestProperties({ correlationId, clientId }: ReplyAddress, tim
     [ACCEPTS_CHECKS, correlationId],
   ];
 }
+
+/** Marks a request that an earlier attempt may have stored. Its listener would otherwise take the second copy for a new request. */
+export const asResent = (properties: string): string =>
+  propertyOf(properties, ACCEPTS_CHECKS) === undefined ? properties : appendProperty(properties, RESENT_REQUEST, 'true');
 
 /** The properties of a reply. */
 export function replyProperties({ correlationId, clientId, ttl }: ReplyAddress): Properties {

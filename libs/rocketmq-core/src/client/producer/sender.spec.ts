@@ -1,6 +1,6 @@
 import { answerOf, create, lost, queuesOf, type Step, twoBrokers } from '../../../test/client/scripted-sender.js';
 import { OperationFailed } from '../../base/index.js';
-import { ResponseCode } from '../../protocol/index.js';
+import { ACCEPTS_CHECKS, parseProperties, printProperties, RESENT_REQUEST, ResponseCode } from '../../protocol/index.js';
 import type { ProducerOptions } from '../config/producer-options.js';
 import { InvalidInput } from '../errors.js';
 import type { OutgoingMessage } from '../message-types.js';
@@ -82,6 +82,12 @@ describe('Sender', () => {
     expect(second).not.toBe(first);
     expect(third).toBe(first);
     expect(new Set(sent.map(({ header }) => header.properties)).size).toBe(1);
+  });
+
+  it('marks a request as resent once an attempt may have stored it', async () => {
+    const { sender, payload, limits, sent } = create([lost(false), lost(true), 0]);
+    await sender.send({ ...payload, properties: printProperties(new Map([[ACCEPTS_CHECKS, 'one']])) }, 'any', limits);
+    expect(sent.map(({ header }) => parseProperties(header.properties ?? '').has(RESENT_REQUEST))).toEqual([false, false, true]);
   });
 
   it('stops at a code that no other broker helps against', async () => {

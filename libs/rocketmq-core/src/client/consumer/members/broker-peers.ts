@@ -55,10 +55,11 @@ export class BrokerPeers implements GroupView {
   /** Subscriptions that the broker no longer lists, although their members may not have left. By their text. */
   private readonly expected = new Map<string, { readonly subscriptions: MemberSubscriptions; untilMs: number }>();
   private pulled: readonly string[] = [];
-  /** All four are monotonic. */
+  /** All five are monotonic. */
   private readonly foundAtMs: number;
   private listedAtMs = -Infinity;
   private orderedAtMs = -Infinity;
+  private pulledAtMs = -Infinity;
   private settledAtMs = -Infinity;
   private state: 'idle' | 'running' | 'stopped' = 'idle';
   private isOutdated = true;
@@ -122,6 +123,12 @@ export class BrokerPeers implements GroupView {
 
   get pulledTopics(): readonly string[] {
     return this.isListingRecent ? this.pulled : [];
+  }
+
+  /** Whether the broker vouches that no member has pulled for a minute. After it has lost its connections, it may not know all of them. */
+  get hasOnlyPopped(): boolean {
+    const isVouched = this.survey.isBrokerAware && this.isListed && !this.isRecent(this.settledAtMs);
+    return isVouched && this.pulled.length === 0 && !this.isRecent(this.pulledAtMs);
   }
 
   /** Whether another member may hold queue locks at Apache's broker. The locks of a crashed member outlast it by a minute. */
@@ -231,6 +238,7 @@ export class BrokerPeers implements GroupView {
     const isNewSession = listing.session !== this.listing?.session;
     if (isNewSession && (this.wasAsked || this.isLate)) this.settledAtMs = nowMs + SETTLE_MS;
     this.relist(listing, isNewSession, nowMs);
+    if (this.pulled.length > 0 || listing.pulledTopics.length > 0) this.pulledAtMs = nowMs;
     this.pulled = [...new Set([...listing.pulledTopics, ...(nowMs < this.settledAtMs ? this.pulled : [])])];
     if (this.listing?.hasOrderedMember === true) this.orderedAtMs = nowMs;
     this.listing = listing;

@@ -38,6 +38,11 @@ export class GroupPeers {
     return [...this.brokers.values()];
   }
 
+  /** Whether all brokers vouch that no member has pulled lately. */
+  get hasOnlyPopped(): boolean {
+    return this.brokers.size > 0 && this.all.every(({ hasOnlyPopped }) => hasOnlyPopped);
+  }
+
   start(): void {
     this.isRunning = true;
     this.refresh();

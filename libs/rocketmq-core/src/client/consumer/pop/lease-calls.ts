@@ -31,6 +31,8 @@ export interface Lease {
   readonly earlierCount: number;
   /** Whether its broker accepts late answers until another member has the message, and refuses late renewals after that. Apache does neither. */
   readonly outlivesDeadline: boolean;
+  /** Monotonic. When the broker's response was read. */
+  readonly receivedMs: number;
   handle: PopHandle;
   /** Monotonic. Counts from the sending of the request, so it is never later than the broker's deadline, whatever the clocks show. */
   deadlineMs: number;

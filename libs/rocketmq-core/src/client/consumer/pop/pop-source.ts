@@ -137,12 +137,14 @@ export class PopSource {
     if (answer.code === ResponseCode.POLLING_TIMEOUT) return [];
     if (answer.code !== ResponseCode.SUCCESS) throw this.refusal(address, answer);
     this.attemptId = undefined;
+    const receivedMs = clock.monotonic();
     const leases = poppedMessages(answer, { topic, brokerName, namespace }).map((popped): Lease => {
       const { message, handle, earlierCount } = popped;
       return young({
         message,
         queue: this.queueOf(handle),
         earlierCount,
+        receivedMs,
         handle,
         deadlineMs,
         outlivesDeadline: answer.header.keepsExpired === true,

@@ -81,7 +81,7 @@ export class PushConsumer implements GroupConsumer {
     });
     this.consumeFigures = new ConsumeFigures(clock);
     this.subscriptions = new SubscriptionTable(this.isBroadcasting ? undefined : group, settings.subscriptions, clock.now());
-    this.callers = new Callers(parts, new BrokerClocks(parts), new OtherGroups(parts));
+    this.callers = new Callers(parts, new BrokerClocks(parts), new OtherGroups(parts), this.lifecycle.peers);
     this.repeats = this.createRepeats();
     this.consumption = this.createConsumption();
     this.blocking = new BlockingMessages(this.consumption.delivery, parts);

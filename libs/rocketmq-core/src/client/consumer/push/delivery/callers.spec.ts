@@ -1,5 +1,5 @@
 import { FakeClock } from '../../../../../testing/index.js';
-import { ACCEPTS_CHECKS } from '../../../../protocol/index.js';
+import { ACCEPTS_CHECKS, RESENT_REQUEST } from '../../../../protocol/index.js';
 import { SendFailed } from '../../../errors.js';
 import type { ReceivedMessage } from '../../../message-types.js';
 import { Callers } from './callers.js';
@@ -24,6 +24,7 @@ describe.each([
       { settings: { group: 'prices', messageModel: 'CLUSTERING' }, clientId: 'responder', clock },
       { now },
       { of: () => Promise.resolve(others) },
+      { hasOnlyPopped: false },
     );
     return { clock, caller: callers.of(request as unknown as ReceivedMessage, {} as CachedMessage, () => Promise.resolve()) };
   }
@@ -70,6 +71,7 @@ it('keeps a stream open while the broker is away, and then for as long as its ca
     { settings: { group: 'prices', messageModel: 'CLUSTERING' }, clientId: 'responder', clock },
     { now: () => Promise.resolve(undefined) },
     { of: () => Promise.resolve([]) },
+    { hasOnlyPopped: false },
   );
   let reason: SendFailed['reason'] = 'connection';
   const send = () => Promise.reject(new SendFailed('not delivered', { reason, outcome: 'failed', attempts: 1 }));
@@ -81,4 +83,68 @@ it('keeps a stream open while the broker is away, and then for as long as its ca
   expect(hasLeft).toBe(false);
   await clock.advance(4000);
   expect(hasLeft).toBe(true);
+});
+
+describe('the caller of a request', () => {
+  /** Unless `changes` says otherwise, the request has just been stored and popped, three seconds after a change of its group. */
+  async function isAsked(changes: Partial<typeof usual>) {
+    const { quietMs, hasOnlyPopped, isPopped, isInterrupted, reconsumeTimes, more, storedForMs, cachedForMs, apparentAgeMs } = {
+      ...usual,
+      ...changes,
+    };
+    const clock = new FakeClock();
+    const callers = new Callers(
+      { settings: { group: 'prices', messageModel: 'CLUSTERING' }, clientId: 'responder', clock },
+      { now: () => Promise.resolve(undefined) },
+      { of: () => Promise.resolve([]) },
+      { hasOnlyPopped },
+    );
+    await clock.advance(100_000);
+    callers.groupChanged();
+    await clock.advance(quietMs);
+    const address = { CORRELATION_ID: 'one', [ACCEPTS_CHECKS]: 'one', REPLY_TO_CLIENT: 'asker', CLUSTER: 'C' };
+    const properties = new Map(Object.entries({ ...address, TTL: '30000', ...more }));
+    const storeTimestamp = clock.now() - apparentAgeMs;
+    const request = { properties, queue: { topic: 'prices' }, reconsumeTimes, storeTimestamp, bornTimestamp: storeTimestamp };
+    const lease = { handle: { popTime: storeTimestamp + storedForMs }, receivedMs: clock.monotonic() - cachedForMs };
+    const cached = { isInterrupted, lease: isPopped ? lease : undefined };
+    const checks: unknown[] = [];
+    await callers
+      .of(request as unknown as ReceivedMessage, cached as CachedMessage, (check) => Promise.resolve(checks.push(check)))
+      .admit();
+    return checks.length > 0;
+  }
+  const usual = {
+    quietMs: 3000,
+    hasOnlyPopped: true,
+    isPopped: true,
+    isInterrupted: false,
+    reconsumeTimes: 0,
+    more: {},
+    storedForMs: 0,
+    cachedForMs: 0,
+    apparentAgeMs: 0,
+  };
+
+  it.each<[string, Partial<typeof usual>]>([
+    ['soon after a deployment', {}],
+    ['a minute after any change', { quietMs: 61_000, hasOnlyPopped: false }],
+  ])('is not asked about a fresh first delivery %s', async (_, changes) => {
+    expect(await isAsked(changes)).toBe(false);
+  });
+
+  it.each<[string, Partial<typeof usual>]>([
+    ['it may be older than the change of the group', { quietMs: 1500 }],
+    ['a member may have pulled it', { quietMs: 59_000, hasOnlyPopped: false }],
+    ['it is pulled', { isPopped: false, quietMs: 61_000 }],
+    ['its process has crashed', { isInterrupted: true }],
+    ['it is a retry', { reconsumeTimes: 1 }],
+    ['its sender has sent it again', { more: { [RESENT_REQUEST]: 'true' } }],
+    ['a clock that is behind hides its time at the broker', { storedForMs: 20_000 }],
+    ['a clock that is behind hides its time in the consumer', { cachedForMs: 20_000 }],
+    ['it has waited in the socket', { apparentAgeMs: 20_000 }],
+    ['its short timeout has passed', { storedForMs: 300, more: { TTL: '200' } }],
+  ])('is asked if %s', async (_, changes) => {
+    expect(await isAsked(changes)).toBe(true);
+  });
 });

@@ -1,20 +1,31 @@
-import { ACCEPTS_CHECKS, isRetryTopic, type MessageQueue, PropertyName, REPLY_CHECK, REPLY_GROUP } from '../../../../protocol/index.js';
+import {
+  ACCEPTS_CHECKS,
+  isRetryTopic,
+  type MessageQueue,
+  PropertyName,
+  REPLY_CHECK,
+  REPLY_GROUP,
+  RESENT_REQUEST,
+} from '../../../../protocol/index.js';
 import type { Clock } from '../../../../runtime/index.js';
 import { isSendFailed } from '../../../errors.js';
 import type { QueueSelector, ReceivedMessage, RequestCaller, SendReply } from '../../../message-types.js';
 import { REGISTRATION_MS } from '../../../producer/absent-requesters.js';
 import { createReply } from '../../../producer/reply-properties.js';
 import { ABSTAINED, printCheck, type RequestCheck, type RequestClaim } from '../../../producer/request-check.js';
+import type { GroupPeers } from '../../members/group-peers.js';
 import type { BrokerClocks } from './broker-clocks.js';
 import type { OtherGroups } from './other-groups.js';
 import type { CachedMessage } from './process-queue.js';
 
 /** How far the clock of a responder may be ahead of the clocks that have stamped a request. */
 const CLOCK_ALLOWANCE_MS = 10_000;
-/** A popped request that is younger than this has not been delivered before, unless the group has just changed. */
+/** A popped request that is younger than this has not been delivered before, if its group is settled. */
 const FRESH_MS = 1000;
 /** For this long after a change of its members, a group may be switching between pulling and popping. */
 const UNSETTLED_MS = 60_000;
+/** Replaces that time for a group that is known only to pop. A fresh request has then been stored after the change, with a second to spare. */
+const UNSETTLED_POPPING_MS = 2 * FRESH_MS;
 /** Shorter than the 10 s after which a broker reports a silent requester in the same words as a rejection. */
 const CHECK_TIMEOUT_MS = 3000;
 const WATCH_PERIOD_MS = 1000;
@@ -56,6 +67,7 @@ export class Callers {
     private readonly parts: CallersParts,
     private readonly brokerClocks: CallerParts['brokerClocks'],
     private readonly otherGroups: CallerParts['otherGroups'],
+    private readonly peers: Pick<GroupPeers, 'hasOnlyPopped'>,
   ) {
     this.createdMs = this.changedMs = parts.clock.monotonic();
   }
@@ -77,7 +89,8 @@ export class Callers {
     cached.deliveryId ??= `${clientId} ${clock.now()} ${(this.count += 1)}`;
     // The crash of a member does not raise the attempt number of a pulled message.
     const claim = { deliveryId: cached.deliveryId, rank: 2 * request.reconsumeTimes + Number(cached.isInterrupted === true) };
-    const isGroupSettled = clock.monotonic() - this.changedMs > UNSETTLED_MS;
+    const quietMs = clock.monotonic() - this.changedMs;
+    const isGroupSettled = quietMs > UNSETTLED_MS || (quietMs > UNSETTLED_POPPING_MS && this.peers.hasOnlyPopped);
     const { watchers, createdMs, brokerClocks, otherGroups } = this;
     return new Caller({
       request,
@@ -171,10 +184,9 @@ class Caller implements RequestCaller {
   }
 
   private async decide(isResponder: boolean): ReturnType<RequestCaller['admit']> {
-    const { cached, claim, isGroupSettled } = this.parts;
+    if (this.isFirstAndFresh()) return 'admitted';
+    const { cached, claim } = this.parts;
     const ageMs = this.apparentAgeMs();
-    const isPopped = cached.lease !== undefined;
-    if (isPopped && isGroupSettled && claim.rank === 0 && Math.abs(ageMs) < Math.min(FRESH_MS, this.timeoutMs)) return 'admitted';
     // Set in advance, so that a rebalance does not abort the call that is about to win the claim.
     cached.isClaimed = this.acceptsChecks;
     const answer = await this.ask({ kind: 'claim', ...claim });
@@ -182,6 +194,19 @@ class Caller implements RequestCaller {
     if (answer === 'no') return ageMs >= this.timeoutMs ? 'expired' : 'unwanted';
     if (answer === 'yes') return this.decideClaimed(isResponder);
     return (await this.ageMs()) > this.timeoutMs + CLOCK_ALLOWANCE_MS ? 'expired' : 'admitted';
+  }
+
+  /**
+   * Whether the request can be neither a repeat nor too old. A pulled one never qualifies, because only its claim keeps the next owner of its
+   * queue from running it again. Two measures of its age must agree: the first compares no clocks, and the second includes the time for which
+   * the broker's response has waited in the socket of a frozen process.
+   */
+  private isFirstAndFresh(): boolean {
+    const { request, cached, claim, isGroupSettled, clock } = this.parts;
+    const { lease } = cached;
+    if (lease === undefined || !isGroupSettled || claim.rank > 0 || request.properties.has(RESENT_REQUEST)) return false;
+    const elapsedMs = lease.handle.popTime - (this.storedMs ?? -Infinity) + (clock.monotonic() - lease.receivedMs);
+    return Math.max(elapsedMs, Math.abs(this.apparentAgeMs())) < Math.min(FRESH_MS, this.timeoutMs);
   }
 
   /**

@@ -1,5 +1,6 @@
 import type { MessageExt, MessageQueue } from '../../../../protocol/index.js';
 import { Deque } from '../../../deque.js';
+import type { Lease } from '../../pop/lease-calls.js';
 import type { QueueBounds } from '../../pull.js';
 import type { Failure } from './verdicts.js';
 
@@ -29,8 +30,8 @@ export interface CachedMessage {
   deliveryId?: string;
   /** Whether the caller of a request has reserved it for this delivery, so that other members skip it. */
   isClaimed?: boolean;
-  /** Of a popped message. The deadline is monotonic. */
-  readonly lease?: { readonly deadlineMs: number };
+  /** Of a popped message. */
+  readonly lease?: Readonly<Pick<Lease, 'deadlineMs' | 'receivedMs' | 'handle'>>;
 }
 
 // A class, because V8 may allocate object literals in the old generation, where an entry would keep its pull until a full garbage collection.
