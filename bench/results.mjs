@@ -17,6 +17,7 @@ const headings = new Map([
   ['workloads', 'Workloads'],
   ['reads', 'Backlog and filters'],
   ['nest', 'Nest applications'],
+  ['requests', 'Nest requests'],
   ['chain', 'Chains of transactions'],
   ['chain-setups', 'Chains at low load and with a distant database'],
   ['pace', 'Pace of listeners'],

@@ -25,7 +25,8 @@ export function methodOf(flags, defaults) {
 }
 
 export const methodText = ({ rounds, fewRounds, warmUpTurns }, whereFew = 'under loads that the chart does not show') =>
-  `After a warm-up of at least ${warmUpTurns} ${warmUpTurns === 1 ? 'turn' : 'turns'}, each contestant had ${rounds} turns, or ${fewRounds} ${whereFew}. ` +
+  `After a warm-up of at least ${warmUpTurns} ${warmUpTurns === 1 ? 'turn' : 'turns'}, each contestant had ${rounds} turns` +
+  (fewRounds === rounds ? '. ' : `, or ${fewRounds} ${whereFew}. `) +
   `All contestants on Node ran with \`${V8_FLAGS.join(' ')}\`.`;
 
 export const announce = (news) => console.error(`${Math.round(process.uptime())} s: ${news}`);

@@ -2,41 +2,13 @@
 import 'reflect-metadata';
 import { Controller, Injectable, Module, UseInterceptors } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { ClientsModule, Ctx, EventPattern, NatsRecordBuilder, Payload, RmqRecord, Transport } from '@nestjs/microservices';
+import { ClientsModule, Ctx, EventPattern, NatsRecordBuilder, Payload, RmqRecord } from '@nestjs/microservices';
 import { lastValueFrom } from 'rxjs';
 import { consumer, decorate, headersOf, producer, serve } from './load.mjs';
+import { clientOptions, PREFETCH, serverOptions, TOPIC } from './transports.mjs';
 
 const { name, role, address, listener, library, buildOptions } = JSON.parse(process.argv[2]);
 const quiet = { logger: ['error', 'warn'], abortOnError: false };
-const TOPIC = 'bench';
-/** Unacknowledged messages of a consumer, equal for all transports. */
-const PREFETCH = 256;
-
-/** Options of Nest's transports for the server, and those that differ for the client. */
-const official = {
-  kafka: {
-    transport: Transport.KAFKA,
-    options: {
-      client: { brokers: [address], logLevel: 1 },
-      consumer: { groupId: 'bench' },
-      subscribe: { fromBeginning: true },
-      producer: { allowAutoTopicCreation: true },
-      send: { acks: -1 },
-    },
-  },
-  rabbitmq: {
-    transport: Transport.RMQ,
-    options: {
-      urls: [`amqp://guest:guest@${address}`],
-      queue: TOPIC,
-      queueOptions: { durable: true },
-      persistent: true,
-      noAck: false,
-      prefetchCount: PREFETCH,
-    },
-  },
-  nats: { transport: Transport.NATS, options: { servers: [`nats://${address}`], queue: 'bench' } },
-};
 
 async function officialConsumer() {
   const load = consumer();
@@ -53,7 +25,7 @@ async function officialConsumer() {
   Ctx()(Listens.prototype, 'take', 1);
   class App {}
   Module({ controllers: [Listens] })(App);
-  const app = await NestFactory.createMicroservice(App, { ...quiet, ...official[name] });
+  const app = await NestFactory.createMicroservice(App, { ...quiet, ...serverOptions(name, address) });
   await app.listen();
   return { app, load };
 }
@@ -72,11 +44,8 @@ async function recordMaker() {
 
 async function officialProducer() {
   const recordOf = await recordMaker();
-  const { transport: kind, options } = official[name];
   class App {}
-  // A RabbitMQ client acknowledges replies automatically.
-  const own = name === 'rabbitmq' ? { ...options, noAck: true } : options;
-  Module({ imports: [ClientsModule.register([{ name: 'CLIENT', transport: kind, options: own }])] })(App);
+  Module({ imports: [ClientsModule.register([{ name: 'CLIENT', ...clientOptions(name, address) }])] })(App);
   const app = await NestFactory.createApplicationContext(App, quiet);
   const client = app.get('CLIENT');
   await client.connect();

@@ -25,7 +25,7 @@ const columns = [speed, cpu, p50, p99, memory];
 
 function ratios(contestants) {
   const byName = Object.fromEntries(contestants.map((one) => [one.name, one]));
-  const { rocketmq, interceptor, timeout, other, golevelup } = byName;
+  const { rocketmq, interceptor, timeout, secure, other, golevelup } = byName;
   const durablePeers = contestants.filter(({ equal }) => equal !== undefined).sort((a, b) => rate(b.full) - rate(a.full));
   const [fastest] = durablePeers;
   const pairs = [
@@ -33,6 +33,7 @@ function ratios(contestants) {
     ...[consumerCpu, consumerMemory, cpu, p50].map((measure) => [measure, rocketmq, other]),
     [consumerCpu, interceptor, rocketmq, { most: 2 }],
     [consumerCpu, timeout, rocketmq, { most: 1.3 }],
+    [cpu, secure, rocketmq, { most: 1.4 }],
     ...durablePeers.map((peer) => [speed, byName[peer.equal], peer, { least: 1.5 }]),
     [cpu, byName[fastest?.equal], fastest, { most: 0.7 }],
     [p99, byName[fastest?.equal], fastest, { most: 1 }],

@@ -1,5 +1,6 @@
 // The servers of the transports, each in its own folder, with settings that store messages if the server can.
 import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
@@ -29,15 +30,34 @@ async function listening(port, server) {
 
 const running = (server, port) => ({ address: `127.0.0.1:${port}`, processes: [server] });
 
+/** The settings of both servers for TLS and a user, and the options of their clients. */
+function security(folder) {
+  const [cert, key] = [join(folder, 'cert.pem'), join(folder, 'key.pem')];
+  const request = argsOf('req -x509 -newkey rsa:2048 -nodes -subj /CN=bench -addext subjectAltName=IP:127.0.0.1');
+  execFileSync('openssl', [...request, '-keyout', key, '-out', cert], { stdio: 'ignore' });
+  const tls = { 'tls.server.certPath': cert, 'tls.server.keyPath': key };
+  const secretKey = randomUUID();
+  const settings = {
+    ...tls,
+    authenticationEnabled: true,
+    authorizationEnabled: true,
+    initAuthenticationUser: JSON.stringify({ username: 'bench', password: secretKey }),
+    innerClientAuthenticationCredentials: JSON.stringify({ accessKey: 'cluster', secretKey }),
+  };
+  const client = { tls: { ca: readFileSync(cert, 'utf8') }, credentials: { accessKey: 'bench', secretKey } };
+  return { settings, namesrvSettings: tls, client };
+}
+
 /** Starts the servers of a clone as its npm scripts do. */
-async function rocketmq(folder, { clone, flush = 'ASYNC_FLUSH' }) {
+async function rocketmq(folder, { clone, flush = 'ASYNC_FLUSH', isSecure = false }) {
   const ports = await choosePorts();
-  const confFiles = writeConf({ folder, ports, flush });
+  const { client, ...settings } = isSecure ? security(folder) : {};
+  const confFiles = writeConf({ folder, ports, flush, ...settings });
   const { scripts } = JSON.parse(readFileSync(join(clone, 'package.json'), 'utf8'));
   const argsFor = (kind) => [...V8_FLAGS, ...argsOf(scripts[kind].replace(/^(exec )?node /, '')), '-c', confFiles[kind]];
   const processes = ['broker', 'namesrv'].map((kind) => launch(kind, process.execPath, argsFor(kind), { cwd: clone }));
   await Promise.all([listening(ports.namesrv, processes[1]), listening(ports.broker, processes[0])]);
-  return { address: `127.0.0.1:${ports.namesrv}`, processes };
+  return { address: `127.0.0.1:${ports.namesrv}`, client, processes };
 }
 
 async function redis(folder) {
@@ -104,12 +124,12 @@ function kafkaJars() {
   return join(folder, 'lib', '*');
 }
 
-/** Creates the topic first, because a consumer of Nest's transport does not start without it. */
-async function createTopic(broker) {
+/** Creates the topics first, because Nest's transport does not start without them. */
+async function createTopics(broker) {
   const { Kafka } = (await import('kafkajs')).default;
   const admin = new Kafka({ brokers: [broker], logLevel: 1 }).admin();
   await admin.connect();
-  await admin.createTopics({ topics: [{ topic: 'bench' }], waitForLeaders: true });
+  await admin.createTopics({ topics: [{ topic: 'bench' }, { topic: 'bench.reply' }], waitForLeaders: true });
   await admin.disconnect();
 }
 
@@ -143,7 +163,7 @@ async function kafka(folder) {
   execFileSync('java', java('kafka.tools.StorageTool', 'format', '-t', id, '-c', file), { stdio: 'ignore' });
   const server = launch('Kafka', 'java', ['-Xms256m', '-Xmx512m', KEEP_COMPILER_THREADS, ...java('kafka.Kafka', file)]);
   await listening(port, server);
-  await createTopic(client);
+  await createTopics(client);
   return running(server, port);
 }
 
@@ -160,9 +180,24 @@ export const stacks = {
   timeout: build('ours with `handlerTimeoutMs`', { listener: { handlerTimeoutMs: 30_000 } }),
   autoBatch: build('ours with `autoBatch`'),
   interceptor: build('ours with an interceptor'),
+  secure: build('ours with TLS and a user', { isSecure: true }),
   golevelup: { title: '@golevelup/nestjs-rabbitmq', program: join(HERE, 'nest-11/golevelup.mjs'), server: rabbitmq, equal: 'syncAcks' },
   rabbitmq: { title: 'Nest RabbitMQ', program: own, server: rabbitmq, equal: 'syncAcks' },
   bullmq: { title: '@nestjs/bullmq', program: own, server: redis, equal: 'acks' },
   kafka: { title: 'Nest Kafka', program: own, server: kafka, equal: 'rocketmq' },
   nats: { title: 'Nest NATS, which keeps nothing', program: own, server: nats },
+};
+
+const asking = (stack) => ({ ...stack, program: join(HERE, 'request-apps.mjs') });
+export const otherRequestBuild = (clone) => asking(build('the other build', { clone, flush: 'SYNC_FLUSH' }));
+
+/** The same for requests, whose handlers share messages by default. */
+export const requestStacks = {
+  rocketmq: asking(build('ours', { flush: 'SYNC_FLUSH' })),
+  secure: asking(build('ours with TLS and a user', { flush: 'SYNC_FLUSH', isSecure: true })),
+  async: asking(build('ours with ASYNC_FLUSH')),
+  rabbitmq: asking({ ...stacks.rabbitmq, equal: 'rocketmq' }),
+  kafka: asking({ ...stacks.kafka, equal: 'async' }),
+  redis: asking({ title: 'Nest Redis, which keeps nothing', server: redis }),
+  nats: asking(stacks.nats),
 };
