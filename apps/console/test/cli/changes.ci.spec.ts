@@ -239,6 +239,12 @@ describe('with a broker that stays away', () => {
   });
   afterEach(() => bed.stop());
 
+  it('skips no backlog without a direction, because the reset may be meant to replay that broker', async () => {
+    const line = 'resetOffsetByTime -g audit -t orders -s now';
+    expect(await exitsWith(1, line)).toContain('may repeat messages at an absent broker, and would skip 1');
+    expect(await exitsWith(1, `${line} --direction forward`)).toContain('broker b is not running');
+  });
+
   it('lists what the others have, with a warning', async () => {
     for (const line of [
       'brokers',

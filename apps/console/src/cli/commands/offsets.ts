@@ -43,10 +43,17 @@ function noteRetries({ output }: Session, group: string, { waitingRetries }: Res
   else if (waitingRetries > 0) output.note(`a reset does not skip waiting retries, so ${group} still receives ${waitingRetries} of them`);
 }
 
+const mayGoBothWays = ({ direction, force, to, offset }: ResetOptions): boolean =>
+  (direction ?? force ?? offset) === undefined && typeof to === 'number' && to > 0;
+
 /** Each broker gets its own call, so the direction is checked here for all of them. */
-function checkDirection({ output }: Session, group: string, { needsDirection, repeated, skipped }: ResetPreview, dryRun = false): void {
-  if (!needsDirection) return;
-  const effect = `the reset would repeat ${repeated} ${repeated === 1 ? 'message' : 'messages'} and skip ${skipped} that ${group} has not finished`;
+function checkDirection({ output }: Session, group: string, preview: ResetPreview, { dryRun = false, isPartial = false }): void {
+  const { needsDirection, repeated, skipped } = preview;
+  if (!needsDirection && !(isPartial && skipped > 0)) return;
+  const replay = needsDirection
+    ? `would repeat ${repeated} ${repeated === 1 ? 'message' : 'messages'} and`
+    : 'may repeat messages at an absent broker, and would';
+  const effect = `the reset ${replay} skip ${skipped} that ${group} has not finished`;
   const remedy = 'add --direction backward to only repeat, --direction forward to only skip, or --direction both';
   if (!dryRun) throw new Error(`no offsets were reset, because ${effect}: ${remedy}`);
   output.note(`${effect}: ${remedy}`);
@@ -70,7 +77,7 @@ async function reset(session: Session, values: ValuesOf<typeof resetOptions>, po
   const preview = await offsets.previewReset(group, topic, options);
   const planned = sortedByQueue(session.itemsOf(preview));
   noteTime(session, position, preview.expiredBefore);
-  checkDirection(session, group, preview, dryRun);
+  checkDirection(session, group, preview, { dryRun, isPartial: scope.absent.length > 0 && mayGoBothWays(options) });
   noteRetries(session, group, preview);
   if (dryRun) return planned.map(({ queue, current, target }) => ({ ...placeOf(queue), offset: current, plannedOffset: target }));
   if (session.hasFailures)

@@ -103,10 +103,14 @@ export class OffsetReset {
     assertStarted(request, plans);
   }
 
-  /** @throws InvalidInput if these resets of a group have no direction, and together would both repeat and skip messages */
-  assertOneWay(resets: readonly CheckedReset[]): void {
+  /**
+   * @param hasOthers whether the same call has further topics, which could not be checked
+   * @throws InvalidInput if these resets of a group have no direction, would skip messages, and may also repeat some
+   */
+  assertOneWay(resets: readonly CheckedReset[], hasOthers: boolean): void {
     const open = resets.filter(({ request }) => mayGoBothWays(request));
-    refuse(open[0] && directionRefusal(open[0].request.group, countsOf(open.flatMap(queuePlansOf))));
+    const isPartial = hasOthers || open.some(({ scope, plans }) => scope.absent.length > 0 || ![...plans.values()].every(isPlan));
+    refuse(open[0] && directionRefusal(open[0].request.group, countsOf(open.flatMap(queuePlansOf)), isPartial));
   }
 
   /**

@@ -56,7 +56,7 @@ export class OffsetAdmin {
     const errors: unknown[] = [];
     const note = (error: unknown) => errors.push(error);
     for (const topic of topics) await this.resets.check(resetRequest(group, topic, options)).then((one) => checked.push(one), note);
-    this.resets.assertOneWay(checked);
+    this.resets.assertOneWay(checked, errors.length > 0);
     const rows: (readonly [MessageQueue, number])[] = [];
     for (const one of checked)
       await this.resets.apply(one).then((done) => {

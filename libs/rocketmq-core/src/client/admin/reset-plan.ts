@@ -132,11 +132,17 @@ export const countsOf = (plans: readonly QueuePlan[]) => ({
 /** Only a time can lie before the position in one queue, and behind it in another. */
 export const mayGoBothWays = ({ direction, timestamp = 0 }: ResetRequest): boolean => direction === undefined && timestamp > 0;
 
-/** @returns the error for a reset without a direction, if it would both repeat and skip messages */
-export function directionRefusal(group: string, counts: ReturnType<typeof countsOf>): InvalidInput | undefined {
+/**
+ * @param isPartial whether some queues could not be read. They may be the very ones that the caller wants to replay
+ * @returns the error for a reset without a direction, if it would skip messages and may also repeat some
+ */
+export function directionRefusal(group: string, counts: ReturnType<typeof countsOf>, isPartial = false): InvalidInput | undefined {
   const { repeated, skipped } = counts;
-  if (repeated === 0 || skipped === 0) return undefined;
-  const effect = `would repeat ${repeated} ${repeated === 1 ? 'message' : 'messages'} and skip ${skipped} that ${group} has not finished`;
+  if (skipped === 0 || (repeated === 0 && !isPartial)) return undefined;
+  const effect =
+    repeated === 0
+      ? `may repeat messages in queues that could not be read, and would skip ${skipped} that ${group} has not finished`
+      : `would repeat ${repeated} ${repeated === 1 ? 'message' : 'messages'} and skip ${skipped} that ${group} has not finished`;
   const remedy = 'set the option direction (--direction) to backward to only repeat, to forward to only skip, or to both';
   return new InvalidInput('direction', `no offsets were reset, because the reset ${effect}: ${remedy}`);
 }
