@@ -22,10 +22,10 @@ const CPU_TERMS = ['producerUs', 'consumerUs', 'serverUs'].map(perItem);
 
 const text = (fallback) => ({ type: 'string', default: fallback });
 const { values } = parseArgs({ options: { ...methodFlags, only: text(), seconds: text('0.5'), 'node-args': text(''), save: text() } });
-const method = methodOf(values, { rounds: 8, warmUpTurns: 4 });
+const method = methodOf(values, { rounds: 8, warmUpTurns: 3 });
 const seconds = Number(values.seconds);
 
-const takeTurn = (contestant, load) => measured(contestant, () => contestant.producer.ask({ ...load, seconds }));
+const takeTurn = (contestant, load) => measured(contestant, () => contestant.producer.ask({ seconds, ...load }));
 
 /** @param turns of each contestant under one load, by its name */
 function section(title, contestants, turns) {
@@ -59,7 +59,8 @@ const [contestants, sections, cleanUps] = [[], [], []];
 try {
   for (const [name, stack] of stacks) contestants.push(await deploy(name, stack, cleanUps, [...V8_FLAGS, ...argsOf(values['node-args'])]));
   await warmUpAll(contestants, method, async (one) => {
-    for (const load of LOADS) await takeTurn(one, load);
+    // Only the first load makes enough requests for V8 to optimise their path.
+    for (const load of [{ ...LOADS[0], seconds: 4 * seconds }, ...LOADS.slice(1)]) await takeTurn(one, load);
   });
   for (const load of LOADS)
     sections.push(section(load.title, contestants, await inRotation(contestants, method.rounds, (one) => takeTurn(one, load))));
