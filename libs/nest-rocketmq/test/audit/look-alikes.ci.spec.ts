@@ -9,7 +9,7 @@ import { Billing, idsOf, type Order } from './billing.js';
 import { auditConf } from './fates.suite.js';
 
 const cleanups: (() => Promise<unknown>)[] = [];
-beforeAll(() => Logger.overrideLogger(false));
+beforeAll(() => void Logger.overrideLogger(false));
 afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
