@@ -2,8 +2,7 @@
 // sent before one Sync message, so the server skips the second if the first fails ("Pipelining" in the manual of the protocol).
 // `pg` can pipeline only if the application's pool was created that way, so this file works on the undocumented protocol object of a client.
 // Wrappers of `client.query` are not affected. With any other client, each statement takes its own round trip.
-import type { DeferredStatement } from '../base/database-adapter.js';
-import { OPENING_STATEMENT, type Pipeline } from '../base/interception.js';
+import { OPENING_STATEMENT, type DeferredStatement, type Pipeline } from '../base/interception.js';
 import { hasMethods } from './pools.js';
 
 const PIPELINE = Symbol.for('nest-rocketmq.pg-pipeline');

@@ -1,4 +1,3 @@
-import type { DeferredStatement } from './database-adapter.js';
 import type { IsolationLevel } from '../../unit-of-work/isolation-level.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 
@@ -34,6 +33,14 @@ export interface SavepointDriver {
   rollBack(name: string): Promise<unknown>;
   /** Called before the library ends the real transaction. It never rejects. */
   close?(): Promise<unknown>;
+}
+
+/** A statement that travels in the round trip of the next one, which fails in its place. */
+export interface DeferredStatement {
+  readonly text: string;
+  readonly values?: readonly string[];
+  /** Gets the columns of each row as text, before the next statement completes. */
+  readonly onRow?: (columns: readonly (string | null)[]) => void;
 }
 
 /** Sends statements in the round trip of the next one. If such a statement fails, the next one does not run, and the connection is closed. */
