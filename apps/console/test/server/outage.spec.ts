@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Broker } from 'rocketmq-core/broker';
 import type { ClientInstance, SendResult } from 'rocketmq-core/client';
+import { freeListenPort } from 'rocketmq-core/internal/testing';
 import { runLine } from '../cli/terminal.js';
 import type { ApiClient } from './api-client.js';
 import type { Overview } from '../../src/api/cluster.js';
@@ -83,7 +84,13 @@ describe('a replica set without its master', () => {
     await api.call('POST topic', { topic: 'spare', readQueueNums: 1, writeQueueNums: 1 });
     master = fixture.cluster.broker('b');
     storePathRootDir = mkdtempSync(join(tmpdir(), 'rocketmq-slave-'));
-    const slave = await fixture.cluster.startBroker({ brokerName: 'b', brokerId: 1, brokerRole: 'SLAVE', storePathRootDir });
+    const slave = await fixture.cluster.startBroker({
+      brokerName: 'b',
+      brokerId: 1,
+      brokerRole: 'SLAVE',
+      storePathRootDir,
+      listenPort: await freeListenPort(),
+    });
     const { topics, groups, cluster } = client.admin();
     await fixture.until(
       () => Promise.all([topics.config(topic, slave.address), groups.configs(slave.address), cluster.figures(slave.address)]),

@@ -5,6 +5,7 @@ import { Broker, type BrokerConfig } from '../../src/broker/index.js';
 import { ClientInstance, type ClientOptions } from '../../src/client/index.js';
 import { NameServer, type NameServerOptions, type NamesrvConfig } from '../../src/namesrv/index.js';
 import { silentLogger } from '../../src/runtime/index.js';
+import { freeListenPort } from '../../testing/free-ports.js';
 import { disposableStore } from '../../testing/store-fixtures.js';
 
 const SEGMENT_SIZE = 4 * 1024 * 1024;
@@ -27,6 +28,11 @@ export class Cluster {
     const cluster = new Cluster(nameServer);
     for (const brokerName of brokerNames) await cluster.startBroker({ brokerName, ...config });
     return cluster;
+  }
+
+  /** A broker that returns on its port also needs the VIP port below it, which an outgoing connection may hold if the system has chosen the port. */
+  static async withFixedPort(brokerName = 'broker-a', config: Partial<BrokerConfig> = {}): Promise<Cluster> {
+    return Cluster.start([brokerName], { listenPort: await freeListenPort(), ...config });
   }
 
   get namesrvAddr(): string {

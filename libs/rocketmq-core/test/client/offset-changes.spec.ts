@@ -10,7 +10,7 @@ let client: ClientInstance;
 let admin: AdminClient;
 
 beforeEach(async () => {
-  cluster = await Cluster.start();
+  cluster = await Cluster.withFixedPort();
   client = await cluster.client({ instanceName: 'member' });
   const operator = await cluster.client({ instanceName: 'operator' });
   admin = operator.admin();

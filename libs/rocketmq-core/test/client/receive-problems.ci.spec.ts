@@ -21,7 +21,7 @@ let root: ClientInstance;
 let lines: Record<string, unknown>[];
 
 async function start(config: Partial<BrokerConfig>, options: Partial<ClientOptions> = {}): Promise<void> {
-  cluster = await Cluster.start(['broker-a'], config);
+  cluster = await Cluster.withFixedPort('broker-a', config);
   root = await cluster.client(options);
   lines = [];
   for (const topic of ['orders', 'news']) await createTopic(topic);

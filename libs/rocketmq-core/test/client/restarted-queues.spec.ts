@@ -5,7 +5,7 @@ import { eventually } from '../../testing/eventually.js';
 import { Cluster } from './cluster.js';
 
 it.each([3, 5])('readers go back to 0 when a broker that had 3 messages returns with %i others', async (count) => {
-  const cluster = await Cluster.start();
+  const cluster = await Cluster.withFixedPort();
   const storePathRootDir = mkdtempSync(join(tmpdir(), 'rocketmq-empty-'));
   const fill = async (name: string, length: number) => {
     const sender = await cluster.client();

@@ -5,6 +5,7 @@ import { deferred } from '../../src/base/index.js';
 import type { ClientInstance, ConsumeResult, ReceivedMessage } from '../../src/client/index.js';
 import { printProperties, SendMessage } from '../../src/protocol/index.js';
 import { eventually } from '../../testing/eventually.js';
+import { freeListenPort } from '../../testing/free-ports.js';
 import { Cluster, Inbox } from './cluster.js';
 
 describe('a message that is returned to its broker', () => {
@@ -13,13 +14,13 @@ describe('a message that is returned to its broker', () => {
   let client: ClientInstance;
   let inbox: Inbox<ReceivedMessage>;
 
-  const startBroker = (store: string, listenPort = 0) =>
+  const startBroker = (store: string, listenPort: number) =>
     cluster.startBroker({ brokerName: 'broker-a', storePathRootDir: join(folder, store), listenPort, messageDelayLevel: '1s' });
 
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'rocketmq-returned-'));
     cluster = await Cluster.start([]);
-    await startBroker('store');
+    await startBroker('store', await freeListenPort());
     client = await cluster.client();
     inbox = new Inbox();
     for (const topic of ['orders', 'audits']) await client.admin().topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 });

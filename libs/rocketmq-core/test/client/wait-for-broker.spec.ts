@@ -10,7 +10,7 @@ const range = (length: number) => Array.from({ length }, (_, at) => at);
 let cluster: Cluster;
 let listenPort: number;
 beforeEach(async () => {
-  cluster = await Cluster.start(['a']);
+  cluster = await Cluster.withFixedPort('a');
   listenPort = Number(cluster.broker('a').address.split(':').at(-1));
   await (await cluster.client()).admin().topics.createOrUpdate({ topic, readQueueNums: 2, writeQueueNums: 2 });
 });

@@ -16,7 +16,7 @@ describe.each(['queue', 'message'] as const)('the subscriber of a tag reaches a 
   const start = (name: string, tags: string) => versions.start(name, tags, { loadBalancing }, { pollNameServerIntervalMs: 500 });
 
   beforeEach(async () => {
-    cluster = await Cluster.start();
+    cluster = await Cluster.withFixedPort();
     scene = await new SharingScene({ namesrvAddr: cluster.namesrvAddr, pollNameServerIntervalMs: 500 }, TOPIC).start(2);
     versions = new Versions(scene);
   });
