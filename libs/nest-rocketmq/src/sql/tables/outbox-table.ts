@@ -160,10 +160,12 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     // The failure of a deferred statement costs the connection, and hides from the watchdog that its server is read-only.
     const mayDefer = followsCommit && !this.hasBatchFailed;
     const lockAndRun = (query: Query) => this.sql.asRelay(mayDefer ? query : withoutDeferring(query), run);
+    const { hasBatchFailed: hadFailed } = this;
     try {
       this.hasBatchFailed = true;
       const result = await this.runner.maintain(lockAndRun, UPKEEP_TIMEOUT_MS, { followsCommit, isolationLevel: this.relayLevel });
-      this.hasBatchFailed = false;
+      // A refused lock shows nothing about the statements of a batch.
+      this.hasBatchFailed = hadFailed && result === undefined;
       return result;
     } finally {
       hasEnded = true;

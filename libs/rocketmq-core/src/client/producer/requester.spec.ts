@@ -40,10 +40,16 @@ describe('Requester', () => {
   it('takes a reply that overtakes the acknowledgement of its request', async () => {
     const { clock, replies, ask } = create();
     const acknowledged = deferred<void>();
-    const asked = ask({ send: () => acknowledged.promise });
+    let isAnswered: (() => boolean) | undefined;
+    const send: RequestPlan['send'] = (_, __, hints) => {
+      ({ isAnswered } = hints);
+      return acknowledged.promise;
+    };
+    const asked = ask({ send });
     await clock.settle();
+    expect(isAnswered?.()).toBe(false);
     replies.settle(replyTo('C1'));
-    expect((await asked).correlationId).toBe('C1');
+    expect([(await asked).correlationId, isAnswered?.()]).toEqual(['C1', true]);
     acknowledged.resolve();
   });
 

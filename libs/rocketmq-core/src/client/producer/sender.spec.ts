@@ -90,6 +90,12 @@ describe('Sender', () => {
     expect(sent.map(({ header }) => parseProperties(header.properties ?? '').has(RESENT_REQUEST))).toEqual([false, false, true]);
   });
 
+  it('does not send a request again once it has been answered', async () => {
+    const { sender, payload, limits, sent, failure } = create([lost(true), 0]);
+    await failure(sender.send(payload, 'any', { ...limits, isAnswered: () => sent.length > 0 }));
+    expect(sent).toHaveLength(1);
+  });
+
   it('stops at a code that no other broker helps against', async () => {
     const { sender, payload, limits, sent, failure } = create([ResponseCode.MESSAGE_ILLEGAL]);
     const error = await failure(sender.send(payload, 'any', limits));

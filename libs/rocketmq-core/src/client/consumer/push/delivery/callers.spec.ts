@@ -105,7 +105,13 @@ describe('the caller of a request', () => {
     const address = { CORRELATION_ID: 'one', [ACCEPTS_CHECKS]: 'one', REPLY_TO_CLIENT: 'asker', CLUSTER: 'C' };
     const properties = new Map(Object.entries({ ...address, TTL: '30000', ...more }));
     const storeTimestamp = clock.now() - apparentAgeMs;
-    const request = { properties, queue: { topic: 'prices' }, reconsumeTimes, storeTimestamp, bornTimestamp: storeTimestamp };
+    const request = {
+      properties,
+      queue: { topic: 'prices' },
+      reconsumeTimes,
+      storeTimestamp,
+      bornTimestamp: storeTimestamp - (changes.unreadForMs ?? 0),
+    };
     const lease = { handle: { popTime: storeTimestamp + storedForMs }, receivedMs: clock.monotonic() - cachedForMs };
     const cached = { isInterrupted, lease: isPopped ? lease : undefined };
     const checks: unknown[] = [];
@@ -124,6 +130,7 @@ describe('the caller of a request', () => {
     storedForMs: 0,
     cachedForMs: 0,
     apparentAgeMs: 0,
+    unreadForMs: 0,
   };
 
   it.each<[string, Partial<typeof usual>]>([
@@ -143,6 +150,7 @@ describe('the caller of a request', () => {
     ['a clock that is behind hides its time at the broker', { storedForMs: 20_000 }],
     ['a clock that is behind hides its time in the consumer', { cachedForMs: 20_000 }],
     ['it has waited in the socket', { apparentAgeMs: 20_000 }],
+    ['it has waited in the socket of the broker', { unreadForMs: 20_000 }],
     ['its short timeout has passed', { storedForMs: 300, more: { TTL: '200' } }],
   ])('is asked if %s', async (_, changes) => {
     expect(await isAsked(changes)).toBe(true);

@@ -197,16 +197,16 @@ class Caller implements RequestCaller {
   }
 
   /**
-   * Whether the request can be neither a repeat nor too old. A pulled one never qualifies, because only its claim keeps the next owner of its
-   * queue from running it again. Two measures of its age must agree: the first compares no clocks, and the second includes the time for which
-   * the broker's response has waited in the socket of a frozen process.
+   * Whether this is the first delivery of a request that cannot be too old. A pulled one never qualifies, because only its claim keeps the next owner of its
+   * queue from running it again. Three measures of its age must agree: the first compares no clocks, and the others include the time for which
+   * it has waited in the socket of a frozen consumer or a frozen broker.
    */
   private isFirstAndFresh(): boolean {
     const { request, cached, claim, isGroupSettled, clock } = this.parts;
     const { lease } = cached;
     if (lease === undefined || !isGroupSettled || claim.rank > 0 || request.properties.has(RESENT_REQUEST)) return false;
     const elapsedMs = lease.handle.popTime - (this.storedMs ?? -Infinity) + (clock.monotonic() - lease.receivedMs);
-    return Math.max(elapsedMs, Math.abs(this.apparentAgeMs())) < Math.min(FRESH_MS, this.timeoutMs);
+    return Math.max(elapsedMs, Math.abs(this.apparentAgeMs()), clock.now() - request.bornTimestamp) < Math.min(FRESH_MS, this.timeoutMs);
   }
 
   /**
