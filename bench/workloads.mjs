@@ -17,7 +17,7 @@ export const workloads = {
   sends: { title: 'Sends of 1 KiB', count: 20_000, size: 1024, senders: 64, least: 1, isInChart: true },
   transactions: { title: 'Transactions', count: 10_000, least: 1 },
   'fan-out': { title: 'Messages to each of 50 groups', count: 2000, least: 1 },
-  query: { title: 'Queries by key', count: 4000, least: 0.45 },
+  query: { title: 'Queries by key', count: 4000, least: 0.9 },
   level: { title: 'Messages through one delay level', count: 20_000, least: 1 },
   retries: { title: 'Retries in a storm', count: 15_000, least: 0.8 },
   levels: { title: '400 messages a second through 16 delay levels', count: 600, mostCpu: 1.1 },

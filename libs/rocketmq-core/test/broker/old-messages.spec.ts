@@ -86,16 +86,20 @@ afterAll(() => fixture.close());
 const stored = (queueOffset: number) => old[queueOffset]?.storeTimestamp;
 
 describe('old messages are not read synchronously', () => {
-  it('for a message by its offset, by its key and out of its queue', async () => {
+  it('for a message by its offset and out of its queue', async () => {
     const offset = old[1]?.physicalOffset ?? -1;
     const { body } = await client.call(ViewMessageById, { offset });
     expect(decodeRecord(body ?? Buffer.alloc(0)).body.toString()).toBe('b');
-    const query = { topic: 'Old', key: 'key-c', maxNum: 8, beginTimestamp: 0, endTimestamp: Date.now() + 1000 };
-    const found = await client.call(QueryMessage, query);
-    expect(decodeRecords(found.body ?? Buffer.alloc(0)).map((message) => message.body.toString())).toEqual(['c']);
     const entries = await client.call(QueryConsumeQueue, { ...position, index: 1, count: 2, consumerGroup: 'G' });
     const places = decodeQueryConsumeQueueResponseBody(entries.body).queueData?.map(({ physicOffset }) => physicOffset);
     expect(places).toEqual(old.slice(1, 3).map(({ physicalOffset }) => physicalOffset));
+  });
+
+  it('except for the one small read with which a query tries the page cache', async () => {
+    const query = { topic: 'Old', key: 'key-c', maxNum: 8, beginTimestamp: 0, endTimestamp: Date.now() + 1000 };
+    const found = await client.call(QueryMessage, query);
+    expect(decodeRecords(found.body ?? Buffer.alloc(0)).map((message) => message.body.toString())).toEqual(['c']);
+    expect(coldReads.splice(0).length).toBeLessThanOrEqual(1);
   });
 
   it('for the times of a queue', async () => {

@@ -12,10 +12,12 @@ describe('old records that are found by their offsets', () => {
   let files: SlowReadFileSystem;
   let store: MessageStore;
   let offsets: number[];
+  let clock: FakeClock;
   const logReads = () => files.begun.filter(({ path }) => path.includes('commitlog'));
 
   async function open(): Promise<void> {
-    store = makeStore(files, { mappedFileSizeCommitLog: 4 * 1024 * 1024 }, { clock: new FakeClock() });
+    clock = new FakeClock();
+    store = makeStore(files, { mappedFileSizeCommitLog: 4 * 1024 * 1024 }, { clock });
     await store.open();
   }
 
@@ -46,11 +48,25 @@ describe('old records that are found by their offsets', () => {
     expect(logReads()).toHaveLength(readCount);
   });
 
-  it('reads the hits of a query together', async () => {
+  const query = { topic: 'TopicTest', key: 'order', type: 'key', maxNum: COUNT, beginMs: 0, endMs: Infinity } as const;
+  const hits = async () => (await store.queryByKey(query)).records.map(bodyOf);
+
+  it('reads the small hits of a query at once while the page cache has them', async () => {
     await fill(1000);
-    const query = { topic: 'TopicTest', key: 'order', type: 'key', maxNum: COUNT, beginMs: 0, endMs: Infinity } as const;
-    expect((await store.queryByKey(query)).records.map(bodyOf)).toEqual(numbers);
-    expect(logReads()).toHaveLength(2);
+    expect([await hits(), logReads()]).toEqual([numbers, []]);
+  });
+
+  it('waits for the disk only once in a query, and then reads the hits together in the background for a time', async () => {
+    await fill(1000);
+    const monotonic = clock.monotonic.bind(clock);
+    let waits = 0;
+    clock.monotonic = () => monotonic() + 10 * waits;
+    files.onReadSync = () => (waits += 1);
+    expect([await hits(), logReads().length]).toEqual([numbers, 2]);
+    await clock.advance(2900);
+    expect([await hits(), waits]).toEqual([numbers, 1]);
+    await clock.advance(100);
+    expect([await hits(), waits]).toEqual([numbers, 2]);
   });
 
   it('finds large and repeated records beside offsets at which none starts', async () => {

@@ -14,7 +14,7 @@ import { sizeOf, type Extent } from './entry-selection.js';
 import type { RecordReader } from './record-reader.js';
 
 interface SingleRecordsOptions {
-  readonly log: Pick<CommitLog, 'read' | 'hasRoomFor' | 'written' | 'segments'>;
+  readonly log: Pick<CommitLog, 'read' | 'readSync' | 'hasRoomFor' | 'written' | 'segments'>;
   readonly records: Pick<RecordReader, 'read'>;
   readonly background: Background;
   readonly clock: Pick<Clock, 'nextTurn'>;
@@ -42,6 +42,13 @@ export class SingleRecords {
     offsets.add(physicalOffset);
     // Only a direct read decides that a record is missing or unreadable, so neither a cache nor another record's sector can cause that.
     return validRecord((await read).get(physicalOffset), physicalOffset) ?? this.readAlone(physicalOffset);
+  }
+
+  /** @returns undefined unless a single small read finds a valid record. @throws OperationFailed `io` */
+  smallRecordAtSync(physicalOffset: number): InspectedRecord | undefined {
+    const { log } = this.options;
+    if (!log.hasRoomFor(physicalOffset, RECORD_SIZE_MIN)) return undefined;
+    return validRecord(log.readSync(physicalOffset, Math.min(physicalOffset + FIRST_SIZE, log.written)), physicalOffset);
   }
 
   /** @returns store time of the record, ms since the epoch; -1 when no record starts there. @throws OperationFailed `io` */
