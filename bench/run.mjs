@@ -169,8 +169,8 @@ async function runWorkloads() {
 
 async function runServersAndClients() {
   // The load program loads its classes in this start, which therefore does not count.
-  await stop(await start(names.at(-1), 'ASYNC_FLUSH'));
-  await withServers('ASYNC_FLUSH', async (servers) => {
+  await stop(await start(names.at(-1), 'SYNC_FLUSH'));
+  await withServers('SYNC_FLUSH', async (servers) => {
     const pairs = underJava(servers);
     for (const pair of pairs) await createNextTopic(pair);
     await compare('sends', pairs, { rounds: method.rounds, turn: send });
@@ -182,8 +182,8 @@ async function runServersAndClients() {
     const ours = servers.find(({ name }) => name === 'ours');
     if (ours !== undefined) await compareClients(ours);
   });
-  await withServers('SYNC_FLUSH', (servers) => compare('syncSends', underJava(servers), { rounds: method.fewRounds, turn: send }));
-  while (results.starts[names[0]].length < method.fewRounds) await withServers('ASYNC_FLUSH');
+  await withServers('ASYNC_FLUSH', (servers) => compare('asyncSends', underJava(servers), { rounds: method.fewRounds, turn: send }));
+  while (results.starts[names[0]].length < method.fewRounds) await withServers('SYNC_FLUSH');
   return report(results, method, options);
 }
 

@@ -10,9 +10,9 @@ const sendRows = (flush, turns) => [
   ['… server CPU µs for a send', turns, perItem('serverUs'), { apache: { most: 0.33 } }],
 ];
 
-const serverRows = ({ sends, syncSends, pace, starts }) => [
-  ...sendRows('ASYNC_FLUSH', sends),
-  ...sendRows('SYNC_FLUSH', syncSends),
+const serverRows = ({ sends, asyncSends, pace, starts }) => [
+  ...sendRows('SYNC_FLUSH', sends),
+  ...sendRows('ASYNC_FLUSH', asyncSends),
   ['From send to listener, p50 ms', pace, medianOf('p50'), { apache: { most: 1 } }],
   ['… p99 ms', pace, medianOf('p99'), { apache: { most: 1 } }],
   ['Start to first acknowledgement, ms', starts, medianOf('startMs'), { apache: { most: 0.25 } }],
@@ -47,7 +47,7 @@ export function report(results, method, { senders, size, seconds, backlog, rate:
   );
   return `# Servers and clients
 
-${machine('ASYNC_FLUSH')}, unless a row names another mode.
+${machine('SYNC_FLUSH')}, unless a row names another mode.
 
 ${methodText(method)}
 A turn has ${senders} senders of ${size} bytes for ${seconds} s, or a backlog of ${whole(backlog)} messages. The time from send to listener is measured at ${perSecond}/s. Each server was started ${method.fewRounds} times. The ratios are those of our two processes.

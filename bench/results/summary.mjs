@@ -23,7 +23,7 @@ const chain = (ours, ...peers) => ({
 });
 
 const headlines = [
-  ['Remoting: sends/s', 'higher', servers('Sends/s, ASYNC_FLUSH')],
+  ['Remoting: sends/s', 'higher', servers('Sends/s, SYNC_FLUSH')],
   ['Remoting: server CPU µs per send', 'lower', servers('… server CPU µs for a send')],
   ['Remoting: messages/s from a dense backlog', 'higher', reads('Backlog to a push consumer, messages/s')],
   ['Remoting: messages/s from a scattered backlog', 'higher', reads('One message in ten, messages/s')],
