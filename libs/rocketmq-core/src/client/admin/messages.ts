@@ -49,10 +49,6 @@ export interface KeyQuery extends LookupOptions, StorePeriod {
 /** The index stores times in whole seconds. */
 const INDEX_PRECISION_MS = 1000;
 
-/**
- * Finds stored messages. Pulls as the group TOOLS_CONSUMER, creates no group and moves no offset. A body that cannot be decompressed is returned as it
- * is stored. Every method throws InvalidInput and OperationFailed.
- */
 interface ReadOptions extends LookupOptions {
   /** 1 to 1024, and 32 by default. The broker may return fewer messages. */
   readonly limit?: number | undefined;
@@ -62,6 +58,10 @@ interface ReadOptions extends LookupOptions {
   readonly tags?: string | undefined;
 }
 
+/**
+ * Finds stored messages. Pulls as the group TOOLS_CONSUMER, creates no group and moves no offset. A body that cannot be decompressed is returned as it
+ * is stored. Every method throws InvalidInput and OperationFailed.
+ */
 export class MessageAdmin {
   constructor(
     private readonly call: AdminCall,

@@ -1,13 +1,13 @@
 import { jest } from '@jest/globals';
 import { FakeClock } from '../../../testing/index.js';
-import { deferred } from '../../base/index.js';
+import { deferred, OperationFailed } from '../../base/index.js';
 import type { MessageExt } from '../../protocol/index.js';
 import type { QueuePage } from '../reading/queue-reader.js';
 import type { Payload } from '../producer/outgoing.js';
 import type { Stored } from '../producer/sender.js';
 import { type RedriveOptions, redriveSettings } from './redrive-options.js';
 import { progressByOffset } from './redrive-progress.js';
-import { RedriveRun } from './redrive-run.js';
+import { RedriveRun, type RedriveRunParts } from './redrive-run.js';
 
 const queue = { topic: '%DLQ%G', brokerName: 'b', queueId: 0 };
 
@@ -34,7 +34,7 @@ function dead(queueOffset: number, properties: Record<string, string> = { RETRY_
   };
 }
 
-async function setUp(messages: readonly MessageExt[], options: RedriveOptions = {}) {
+async function setUp(messages: readonly MessageExt[], options: RedriveOptions = {}, change = (parts: RedriveRunParts) => parts) {
   const clock = new FakeClock();
   const log: string[] = [];
   let passed: number | undefined;
@@ -47,7 +47,7 @@ async function setUp(messages: readonly MessageExt[], options: RedriveOptions = 
   };
   const settings = redriveSettings('G', options);
   const letters = { address: 'b:1', queue, from: messages[0]?.queueOffset ?? 0, to: (messages.at(-1)?.queueOffset ?? -1) + 1 };
-  const run = new RedriveRun({
+  const parts: RedriveRunParts = {
     settings,
     queues: [await progressByOffset(offsets, letters, settings)],
     routes: new Map(options.to === 'topic' ? [] : [[queue.brokerName, () => ({ topic: '%RETRY%G', target: 'any' })]]),
@@ -67,8 +67,8 @@ async function setUp(messages: readonly MessageExt[], options: RedriveOptions = 
     lock: { hold: () => Promise.resolve() },
     clock,
     sendTimeoutMs: 1000,
-  });
-  return { run, clock, log, passed: () => passed };
+  };
+  return { run: new RedriveRun(change(parts)), clock, log, passed: () => passed };
 }
 
 async function settle(clock: FakeClock, ms: number) {
@@ -165,6 +165,27 @@ describe('a run of a redrive', () => {
     sends.get(1)?.reject(new Error('full'));
     expect(await done).toMatchObject({ redriven: 3, ended: 'failed', error: new Error('full') });
     expect([await begun(), passed()]).toEqual([[0, 1, 4, 2], 1]);
+  });
+
+  it.each([
+    ['marks a sent letter although a broker does not renew its lock', new Error('away'), 1],
+    ['marks nothing when another run has taken its lock', new OperationFailed('refused', 'taken'), undefined],
+  ])('%s', async (_title, error, offset) => {
+    const hold = (): Promise<void> => (world.log.length > 0 ? Promise.reject(error) : Promise.resolve());
+    const world = await setUp([dead(0), dead(1)], { ratePerSecond: 1 }, (parts) => ({ ...parts, lock: { hold } }));
+    const done = world.run.run();
+    await settle(world.clock, 1000);
+    expect(await done).toMatchObject({ redriven: 1, ended: 'failed', error });
+    expect(world.passed()).toBe(offset);
+  });
+
+  it('marks the letters of one broker although another fails to mark its own', async () => {
+    const { run, passed } = await setUp([dead(0)], { to: 'topic' }, (parts) => {
+      const failing = parts.queues.map((progress) => ({ ...progress, resent: () => Promise.reject(new Error('away')) }));
+      return { ...parts, queues: [...failing, ...parts.queues] };
+    });
+    expect(await run.run()).toMatchObject({ redriven: 2, ended: 'failed', error: new Error('away') });
+    expect(passed()).toBe(1);
   });
 
   it('has done nothing that it could not send, and says why', async () => {

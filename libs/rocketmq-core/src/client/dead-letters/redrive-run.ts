@@ -1,4 +1,4 @@
-import { messageOf } from '../../base/index.js';
+import { isOperationFailed, messageOf } from '../../base/index.js';
 import { firstRecordOf, type MessageExt } from '../../protocol/index.js';
 import { type Clock, sleep } from '../../runtime/index.js';
 import { InvalidInput } from '../errors.js';
@@ -139,7 +139,10 @@ export class RedriveRun {
       if (isAged) this.agedCount += 1;
     }
     try {
-      await lock?.hold();
+      // The letters have been sent, so only another run's lock keeps them unmarked. Any other failure recurs at the next renewal.
+      await lock?.hold().catch((error: unknown) => {
+        if (isOperationFailed(error) && error.reason === 'refused') throw error;
+      });
       if (!settings.dryRun) await window.save();
     } catch (error) {
       throw window.failure?.error ?? error;

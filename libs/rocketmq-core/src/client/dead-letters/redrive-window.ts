@@ -57,15 +57,19 @@ export class RedriveWindow {
     return handled;
   }
 
+  /** A broker that fails does not keep the letters of the others unmarked. */
   async save(): Promise<void> {
-    const sends = this.entries.filter(({ send }) => send !== undefined);
-    for (const progress of new Set(sends.flatMap(({ send }) => send?.progress ?? []))) {
-      const sent: number[] = [];
-      const unsent: number[] = [];
-      for (const { send, isDone } of sends) if (send?.progress === progress) ((await isDone) ? sent : unsent).push(send.queueOffset);
-      if (sent.length > 0) await progress.resent(sent, unsent[0]);
-    }
+    const queues = new Set(this.entries.flatMap(({ send }) => send?.progress ?? []));
+    const outcomes = await Promise.allSettled([...queues].map((progress) => this.markSent(progress)));
+    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
     if (this.failure === undefined) for (const [progress, queueOffset] of this.positions) await progress.passed(queueOffset);
+  }
+
+  private async markSent(progress: RedriveProgress): Promise<void> {
+    const sent: number[] = [];
+    const unsent: number[] = [];
+    for (const { send, isDone } of this.entries) if (send?.progress === progress) ((await isDone) ? sent : unsent).push(send.queueOffset);
+    if (sent.length > 0) await progress.resent(sent, unsent[0]);
   }
 
   private async begin({ orderKey, send }: LetterSend): Promise<boolean> {

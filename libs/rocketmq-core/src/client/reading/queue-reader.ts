@@ -24,7 +24,7 @@ export interface QueuePlace {
   readonly queueOffset: number;
   /** At most so many messages, 1 to 1024. The broker may return fewer. */
   readonly countMax: number;
-  /** A tag expression, which lets the broker pass over other messages. Default: sent. */
+  /** A tag expression, which lets the broker pass over other messages. By default, it returns all of them. */
   readonly tags?: string | undefined;
 }
 
