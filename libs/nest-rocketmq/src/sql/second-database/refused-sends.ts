@@ -5,8 +5,8 @@ import type { RocketMQConnection } from '../../connection/rocketmq.connection.js
 import type { UnitOfWork } from '../../unit-of-work/unit-of-work.js';
 
 const NO_OUTBOX =
-  'a send cannot join the transaction of a SqlIdempotencyStore, which has no outbox. Keep the keys of this listener in RocketMQDatabaseModule, ' +
-  'or send the message in database.afterCommit(), or in database.outside() if it has to leave at once';
+  'a send cannot join the transaction of a SqlIdempotencyStore, which has no outbox. If the store uses the database of RocketMQDatabaseModule, ' +
+  'keep the keys in that module. Otherwise, send the message in database.outside(), or in database.afterCommit() if it may be lost';
 
 /** Refuses the sends in the transactions of a store. Their messages would arrive before the commit, after a rollback, and again after a retry. */
 export class RefusedSends {
