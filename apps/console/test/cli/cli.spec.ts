@@ -107,6 +107,7 @@ describe('the command line', () => {
     ['deleteTopic -t orders -c north', 3, 'specify one of: east, west'],
     ['topicStatus -t missing', 3, 'topic missing does not exist'],
     ['skipAccumulatedMessage -g billing -t missing', 3, 'topic missing does not exist'],
+    ['skipAccumulatedMessage -g billing -t orders -f false', 2, 'never skip a message: remove the option'],
     ['skipAccumulatedMessage -g missing -t orders', 3, 'consumer group missing does not exist'],
     ['consumerProgress -g missing', 3, 'consumer group missing does not exist'],
     ['consumerProgress -g missing -t orders', 3, 'consumer group missing does not exist'],

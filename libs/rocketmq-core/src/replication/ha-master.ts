@@ -174,7 +174,7 @@ export class HaMaster {
     const ends = this.fed.filter((link) => this.isNear(link)).map((link) => (link.reportCount > 1 ? link.ackOffset : 0));
     const end = needed > 0 ? ends.sort((a, b) => b - a)[needed - 1] : Infinity;
     if (end !== undefined) return store.confirm(end);
-    const demand = `inSyncReplicas=${config.inSyncReplicas} requires ${needed} in addition to the master`;
+    const demand = `the higher of inSyncReplicas and minInSyncReplicas requires ${needed} in addition to the master`;
     store.confirm(0, `too few slaves are in sync (${ends.length}): ${demand}`);
   }
 }

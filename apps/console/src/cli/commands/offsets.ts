@@ -125,7 +125,11 @@ const skipAccumulatedMessage = defineCommand({
   name: 'skipAccumulatedMessage',
   summary: "Skip a group's entire backlog in a topic",
   options: resetOptions,
-  run: (choice, session) => reset(session, choice, { to: 'last' }),
+  run(choice, session) {
+    if (choice.force === false || choice.direction === 'backward')
+      throw new UsageError('-f false and --direction backward never skip a message: remove the option');
+    return reset(session, choice, { to: 'last' });
+  },
 });
 
 const cloneGroupOffset = defineCommand({

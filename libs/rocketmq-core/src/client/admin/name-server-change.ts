@@ -4,7 +4,8 @@ import type { Answer } from '../../remoting/index.js';
 import { CallRefused, isCallRefused, isNoPermission } from '../errors.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
 
-const OWN_USERS = "name servers do not share the brokers' users, so make this change as their initAuthenticationUser";
+const OWN_USERS =
+  "name servers do not share the brokers' users, so make this change as their initAuthenticationUser, or as the user of their innerClientAuthenticationCredentials";
 
 /** A change that every name server needs. One that is down must not keep it from the others, which clients are using. */
 export class NameServerChange {
