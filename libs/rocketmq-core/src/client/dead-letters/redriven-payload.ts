@@ -1,5 +1,5 @@
 import { dlqTopic, type MessageExt, type MessageQueue, printProperties, PropertyName, shardingKeyOf } from '../../protocol/index.js';
-import { RECONSUME_TIMES } from '../consumer/push/delivery/next-delivery.js';
+import { RECONSUME_TIMES } from '../consumer/retry-limit.js';
 import { COMPRESSION_FLAGS, deliveryProperties } from '../consumer/push/delivery/redelivery.js';
 import type { Payload } from '../producer/outgoing.js';
 import { queueByKey } from '../producer/queue-choice.js';

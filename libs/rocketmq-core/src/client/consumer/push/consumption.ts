@@ -20,7 +20,7 @@ import type { ConsumeFigures } from './delivery/consume-figures.js';
 import type { CallTracking, Delivery } from './delivery/delivery.js';
 import { DeliveryShares } from './delivery/delivery-shares.js';
 import { LockLoop } from './pulling/lock-loop.js';
-import { RECONSUME_TIMES } from './delivery/next-delivery.js';
+import { RECONSUME_TIMES } from '../retry-limit.js';
 import { OrderlyDelivery, type OrderlyDeliveryParts } from './delivery/orderly-delivery.js';
 import type { DeliveryQueue } from './delivery/process-queue.js';
 import { QueueOwnership } from './pulling/queue-ownership.js';

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../../runtime/index.js';
-import { RECONSUME_TIMES } from './next-delivery.js';
+import { RECONSUME_TIMES } from '../../retry-limit.js';
 
 interface RetrySettings {
   readonly retryMaxTimes: number;

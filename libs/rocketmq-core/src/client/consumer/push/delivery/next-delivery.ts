@@ -1,6 +1,7 @@
 import { FIRST_RETRY_LEVEL } from '../../../../protocol/index.js';
 import type { PushConsumerSettings } from '../../../config/consumer-options.js';
 import type { RetryChoice } from '../../../message-types.js';
+import { RECONSUME_TIMES } from '../../retry-limit.js';
 import { retryDelay } from './retry-delay.js';
 import type { Failure } from './verdicts.js';
 
@@ -14,9 +15,6 @@ export type NextDelivery =
     }
   | { readonly kind: 'dead letter' }
   | { readonly kind: 'dropped' };
-
-/** Failures after which a message is given up, unless the consumer or its group on the broker has another limit. */
-export const RECONSUME_TIMES = 16;
 
 /** Shortest and longest pause of a queue, ms. As Java: ConsumeMessageOrderlyService.submitConsumeRequestLater. */
 const SUSPEND_MIN_MS = 10;

@@ -9,7 +9,7 @@ import { isOfInnerBatch } from '../../inner-batch.js';
 import type { BrokerPeers } from '../../members/broker-peers.js';
 import { type GroupView, routeOf } from '../../members/message-route.js';
 import { LISTENER_WAIT_MS } from '../delivery/delivery.js';
-import { RECONSUME_TIMES } from '../delivery/next-delivery.js';
+import { RECONSUME_TIMES } from '../../retry-limit.js';
 import type { CachedMessage, ProcessQueue } from '../delivery/process-queue.js';
 import type { FailedMessage, Redelivery } from '../delivery/redelivery.js';
 import { repeatHandBack } from '../delivery/repeat-hand-back.js';

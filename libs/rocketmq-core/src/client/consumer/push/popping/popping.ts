@@ -16,7 +16,7 @@ import type { Delivery } from '../delivery/delivery.js';
 import type { DeliveryShare } from '../delivery/delivery-shares.js';
 import { LeaseRenewer } from './lease-renewer.js';
 import type { LeasedQueue } from './leased-queue.js';
-import { RECONSUME_TIMES } from '../delivery/next-delivery.js';
+import { RECONSUME_TIMES } from '../../retry-limit.js';
 import { sharedLag } from '../own-lag.js';
 import { PopLoop } from './pop-loop.js';
 import { RecentSums } from '../delivery/recent-sums.js';
