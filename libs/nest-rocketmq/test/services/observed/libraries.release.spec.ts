@@ -163,8 +163,7 @@ describe.each<[string, () => Promise<Database>, Row[]]>([
 
     expect((await database.written()).sort()).toEqual(['charge duplicated', 'charge retried', 'order retried']);
     expect((await testing.published('orders')).map(({ payload }) => payload).sort()).toEqual(['duplicated', 'duplicated', 'retried']);
-    const atStartup = library === 'typeOrmTransactional' ? ['the hooks of typeorm-transactional'] : [];
-    expect(warnings.splice(0)).toEqual([...atStartup, 'the bank is closed'].map((text): unknown => expect.stringContaining(text)));
+    expect(warnings.splice(0)).toEqual([expect.stringContaining('the bank is closed')]);
 
     // With useCLS, the orders above were already placed in the library's own transactions.
     if (library !== 'sequelizeCls') {
