@@ -23,6 +23,9 @@ public class Neighbour {
         template.setProducer(producer);
         template.setMessageConverter(new RocketMQMessageConverter().getMessageConverter());
         template.afterPropertiesSet();
+        // The request comes first, because the client confirms a reply only after its callback, and an exit would cut that confirmation off.
+        template.sendAndReceive("prices", "tea", new Answer(), "tea", TIMEOUT_MS);
+        System.out.println("answer " + ANSWER.get());
         for (int id = 0; id < 8; id++) {
             String key = String.valueOf(id);
             String event = "created " + id;
@@ -30,8 +33,6 @@ public class Neighbour {
             template.syncSendOrderly("keyed", MessageBuilder.withPayload(event).setHeader("queueKey", key).build(), key);
         }
         split(producer);
-        template.sendAndReceive("prices", "tea", new Answer(), "tea", TIMEOUT_MS);
-        System.out.println("answer " + ANSWER.get());
         System.exit(0);
     }
 
