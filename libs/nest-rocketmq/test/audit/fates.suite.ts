@@ -118,6 +118,8 @@ export function fatesSuite(open: OpenBilling): void {
     const billing = await (await open({ selector: { sql: `TAGS <> 'viewed'` } })).deploy();
     await billing.send(['viewed'], 'viewed');
     await billing.send(['charged']);
+    // Apache's offsets include a message only some time after its send has returned.
+    await eventually(() => billing.charges.length === 1);
     await billing.passed();
     await billing.skip(['skipped']);
     expect(await billing.audit()).toMatchObject({ complete: true, checked: 2, handled: 1, missing: [{ keys: ['skipped'] }] });
