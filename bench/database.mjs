@@ -49,7 +49,7 @@ const databases = {
     options: { isolationLevel: 'REPEATABLE READ' },
     connect: (pool) => pool.getConnection(),
     async claim(client, group, key) {
-      const insert = `INSERT IGNORE INTO rocketmq_idempotency VALUES (?, '', UTC_TIMESTAMP(3) + INTERVAL 1 DAY)`;
+      const insert = `INSERT IGNORE INTO rocketmq_idempotency VALUES (?, '', UTC_TIMESTAMP(3) + INTERVAL 1 DAY, NULL)`;
       return (await client.query(insert, [hashOf(group, key)]))[0].affectedRows === 1;
     },
     fill: (outbox, rows) => `INSERT INTO ${outbox} (id, topic, ordering_key, ordering_hash, attributes, body, added_at)
