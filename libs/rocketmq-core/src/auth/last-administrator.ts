@@ -8,7 +8,7 @@ const isAdministrator = (user: User | undefined): boolean => user?.userType === 
 /**
  * A separate user with which the servers sign cannot take the place of an administrator, because its password may be known to nobody.
  * @param changed undefined for a deletion
- * @throws RequestRejected if the change leaves nobody who can manage all users
+ * @throws RequestRejected if the change leaves no enabled administrator
  */
 export function assertKeepsAdministrator(now: User, changed: User | undefined, all: readonly User[], settings: AccessSettings): void {
   if (!settings.authenticationEnabled || !isAdministrator(now) || isAdministrator(changed)) return;

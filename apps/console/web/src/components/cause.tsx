@@ -18,7 +18,7 @@ export function Cause({ text, kind, children }: CauseProps) {
   return (
     <>
       <p>{translation}</p>
-      {/* The translation of a kind has no names or figures. */}
+      {/* The translation of a kind has no names or numbers. */}
       <details open={kind !== undefined}>
         <summary>{t.common.original}</summary>
         <div lang="en">{children}</div>

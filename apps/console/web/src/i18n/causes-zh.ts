@@ -24,7 +24,7 @@ const problems = new Map(
   }),
 );
 
-/** The refusals of brokers and of the admin client. A pattern takes the names and figures from the English text. */
+/** The refusals of brokers and of the admin client. A pattern takes the names and numbers from the English text. */
 const sentences: readonly (readonly [english: RegExp, chinese: string])[] = [
   [/wipeWritePerm\. Run "(.+)"/, '写权限已被 wipeWritePerm 移除。需要它重新接收消息时，请运行“$1”。'],
   [/forbidden by brokerPermission=(\d+)/, '配置 brokerPermission=$1 禁止写入。需要它重新接收消息时，请设置 brokerPermission=6。'],

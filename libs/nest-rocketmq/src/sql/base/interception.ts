@@ -35,7 +35,7 @@ export interface SavepointDriver {
   close?(): Promise<unknown>;
 }
 
-/** A statement that travels in the round trip of the next one, which fails in its place. */
+/** A statement that is pipelined with the next one, which fails in its place. */
 export interface DeferredStatement {
   readonly text: string;
   readonly values?: readonly string[];

@@ -125,10 +125,10 @@ export class BrokerPeers implements GroupView {
     return this.isListingRecent ? this.pulled : [];
   }
 
-  /** Whether the broker vouches that no member has pulled for a minute. After it has lost its connections, it may not know all of them. */
+  /** Whether the broker confirms that no member has pulled for a minute. After it has lost its connections, it may not know all of them. */
   get hasOnlyPopped(): boolean {
-    const isVouched = this.survey.isBrokerAware && this.isListed && !this.isRecent(this.settledAtMs);
-    return isVouched && this.pulled.length === 0 && !this.isRecent(this.pulledAtMs);
+    const isConfirmed = this.survey.isBrokerAware && this.isListed && !this.isRecent(this.settledAtMs);
+    return isConfirmed && this.pulled.length === 0 && !this.isRecent(this.pulledAtMs);
   }
 
   /** Whether another member may hold queue locks at Apache's broker. The locks of a crashed member outlast it by a minute. */

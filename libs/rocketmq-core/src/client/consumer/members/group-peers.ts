@@ -38,7 +38,7 @@ export class GroupPeers {
     return [...this.brokers.values()];
   }
 
-  /** Whether all brokers vouch that no member has pulled lately. */
+  /** Whether all brokers confirm that no member has pulled recently. */
   get hasOnlyPopped(): boolean {
     return this.brokers.size > 0 && this.all.every(({ hasOnlyPopped }) => hasOnlyPopped);
   }
