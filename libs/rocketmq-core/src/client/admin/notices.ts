@@ -55,3 +55,7 @@ export const unindexedNotice = (address: string): ResultNotice => ({
   source: address,
   message: `the broker at ${address} cannot look up keys and ids, because it has messageIndexEnable=false`,
 });
+
+/** @returns the notice among these which says that the broker has no index */
+export const findUnindexed = (notices: readonly ResultNotice[], address: string): ResultNotice | undefined =>
+  notices.find(({ message }) => message === unindexedNotice(address).message);

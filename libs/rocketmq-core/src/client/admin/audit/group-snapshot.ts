@@ -25,7 +25,7 @@ import type { ScopedBroker } from '../broker-scope.js';
 import { brokerFailure } from '../cluster-result.js';
 import type { ClusterAdmin } from '../cluster.js';
 import type { GroupAdmin } from '../groups.js';
-import { unindexedNotice } from '../notices.js';
+import { findUnindexed } from '../notices.js';
 import { gapEndOf } from '../reset-gap.js';
 import type { StoreReader, TopicQueue } from '../store-reader.js';
 import { type Fate, fatesOf, type PassedMessage, sharedScans } from './message-fates.js';
@@ -158,9 +158,9 @@ export class GroupSnapshot {
       let isFound = false as boolean;
       const isKnown = await this.attempt(broker, `the topic ${topic}`, async () => {
         const { records, notices } = await this.parts.store.copies(broker.address, topic, messageId, this.limits);
-        const unindexed = unindexedNotice(broker.address).message;
-        if (notices.some(({ message }) => message === unindexed))
-          throw new OperationFailed('refused', `${unindexed}, so the start of the group is unknown: turn the index on`);
+        const unindexed = findUnindexed(notices, broker.address);
+        if (unindexed !== undefined)
+          throw new OperationFailed('refused', `${unindexed.message}, so the start of the group is unknown: turn the index on`);
         isFound = records.some((copy) => copy.storeTimestamp > storeTimestamp);
       });
       if (!isKnown) this.unsearchable.add(topic);

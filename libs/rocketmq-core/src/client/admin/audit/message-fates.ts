@@ -21,7 +21,7 @@ import { messageIdOf, propertyIn } from '../../received-message.js';
 import { REDRIVEN_FROM } from '../../reserved-names.js';
 import type { AdminCall, AdminCallLimits } from '../admin-call.js';
 import type { BrokerAddress } from '../cluster-result.js';
-import { unindexedNotice } from '../notices.js';
+import { findUnindexed } from '../notices.js';
 import type { QueueRange, StoreReader, TopicQueue } from '../store-reader.js';
 import { SparseScan } from './sparse-scan.js';
 
@@ -200,11 +200,14 @@ class FateSearch {
       await this.scan(site, topic, visit, { shared: scans.delayed }).catch(async (error: unknown) => {
         if (!isNoPermission(error)) throw error;
         // These topics have the messages of all users. Our broker lets a user without the permission look up the retries of its own groups.
-        const unindexed = unindexedNotice(site.address).message;
         for (const id of this.open) {
           const { records, notices } = await store.copies(site.address, topic, id, limits);
-          if (notices.some(({ message }) => message === unindexed))
-            throw new OperationFailed('refused', `${unindexed}: turn the index on, or grant Sub and Get on ${DELAY_TOPICS.join(' and ')}`);
+          const unindexed = findUnindexed(notices, site.address);
+          if (unindexed !== undefined)
+            throw new OperationFailed(
+              'refused',
+              `${unindexed.message}: turn the index on, or grant Sub and Get on ${DELAY_TOPICS.join(' and ')}`,
+            );
           records.filter((record) => isDelayedCopy(record, call.nameInCluster(group))).forEach(visit);
         }
       });
