@@ -13,11 +13,12 @@ describe('old records that are found by their offsets', () => {
   let store: MessageStore;
   let offsets: number[];
   let clock: FakeClock;
+  let countWaits: () => number | undefined = () => 0;
   const logReads = () => files.begun.filter(({ path }) => path.includes('commitlog'));
 
   async function open(): Promise<void> {
     clock = new FakeClock();
-    store = makeStore(files, { mappedFileSizeCommitLog: 4 * 1024 * 1024 }, { clock });
+    store = makeStore(files, { mappedFileSizeCommitLog: 4 * 1024 * 1024 }, { clock, countWaits: () => countWaits() });
     await store.open();
   }
 
@@ -56,17 +57,34 @@ describe('old records that are found by their offsets', () => {
     expect([await hits(), logReads()]).toEqual([numbers, []]);
   });
 
-  it('waits for the disk only once in a query, and then reads the hits together in the background for a time', async () => {
-    await fill(1000);
+  /** Lets each synchronous read take 10 ms. @returns a function that counts these reads */
+  function slowDownReads(): () => number {
     const monotonic = clock.monotonic.bind(clock);
-    let waits = 0;
-    clock.monotonic = () => monotonic() + 10 * waits;
-    files.onReadSync = () => (waits += 1);
-    expect([await hits(), logReads().length]).toEqual([numbers, 2]);
-    await clock.advance(2900);
-    expect([await hits(), waits]).toEqual([numbers, 1]);
-    await clock.advance(100);
-    expect([await hits(), waits]).toEqual([numbers, 2]);
+    let count = 0;
+    clock.monotonic = () => monotonic() + 10 * count;
+    files.onReadSync = () => (count += 1);
+    return () => count;
+  }
+
+  it.each(['counts', 'does not count'])(
+    'waits for the disk only once in a query, and then reads the hits together in the background for a time, if the system %s waits',
+    async (system) => {
+      await fill(1000);
+      const slowReads = slowDownReads();
+      countWaits = system === 'counts' ? slowReads : () => undefined;
+      expect([await hits(), logReads().length]).toEqual([numbers, 2]);
+      await clock.advance(2900);
+      expect([await hits(), slowReads()]).toEqual([numbers, 1]);
+      await clock.advance(100);
+      expect([await hits(), slowReads()]).toEqual([numbers, 2]);
+    },
+  );
+
+  it('goes on reading at once if the reads are slow only because the process is preempted', async () => {
+    await fill(1000);
+    slowDownReads();
+    countWaits = () => 0;
+    expect([await hits(), logReads()]).toEqual([numbers, []]);
   });
 
   it('finds large and repeated records beside offsets at which none starts', async () => {
