@@ -40,16 +40,16 @@ describe('Requester', () => {
   it('takes a reply that overtakes the acknowledgement of its request', async () => {
     const { clock, replies, ask } = create();
     const acknowledged = deferred<void>();
-    let isAnswered: (() => boolean) | undefined;
+    let hasEnded: (() => boolean) | undefined;
     const send: RequestPlan['send'] = (_, __, hints) => {
-      ({ isAnswered } = hints);
+      ({ hasEnded } = hints);
       return acknowledged.promise;
     };
     const asked = ask({ send });
     await clock.settle();
-    expect(isAnswered?.()).toBe(false);
+    expect(hasEnded?.()).toBe(false);
     replies.settle(replyTo('C1'));
-    expect([(await asked).correlationId, isAnswered?.()]).toEqual(['C1', true]);
+    expect([(await asked).correlationId, hasEnded?.()]).toEqual(['C1', true]);
     acknowledged.resolve();
   });
 

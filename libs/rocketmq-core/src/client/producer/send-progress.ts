@@ -37,8 +37,8 @@ export interface SendHints {
   readonly room?: Room | undefined;
   /** Runs before each attempt of a request that may wait, so that a restarted broker can pass the reply on. */
   readonly beforeRequest?: ((hasWaited: boolean) => Promise<void>) | undefined;
-  /** Whether the reply to a request has overtaken the broker's answer. A further attempt would then only repeat the request. */
-  readonly isAnswered?: (() => boolean) | undefined;
+  /** Whether a request has ended, as when its reply has overtaken the broker's answer. A further attempt would then only repeat it. */
+  readonly hasEnded?: (() => boolean) | undefined;
 }
 
 /** No attempt begins after a pause in this last part of the timeout: without its answer, a clear refusal would become an unknown outcome. */
@@ -126,7 +126,7 @@ export class SendProgress {
 
   /** Whether an attempt may begin. Under `waitForBrokerMs`, neither a silent broker nor a busy event loop uses up the time of the send. */
   hasTimeAt(nowMs: number, timeoutMs: number): boolean {
-    if (this.hints.isAnswered?.() === true) return false;
+    if (this.hints.hasEnded?.() === true) return false;
     if (nowMs >= this.deadlineMs && nowMs < (this.waitEndMs ?? -Infinity)) this.noteWait(nowMs, timeoutMs);
     return nowMs < this.deadlineMs;
   }

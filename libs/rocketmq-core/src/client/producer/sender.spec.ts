@@ -92,7 +92,7 @@ describe('Sender', () => {
 
   it('does not send a request again once it has been answered', async () => {
     const { sender, payload, limits, sent, failure } = create([lost(true), 0]);
-    await failure(sender.send(payload, 'any', { ...limits, isAnswered: () => sent.length > 0 }));
+    await failure(sender.send(payload, 'any', { ...limits, hasEnded: () => sent.length > 0 }));
     expect(sent).toHaveLength(1);
   });
 
