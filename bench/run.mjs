@@ -81,9 +81,10 @@ async function start(name, flush) {
   return { ...server, name, startMs: performance.now() - begin };
 }
 
-/** Kills, because an Apache broker needs ten seconds for a clean end. */
-async function stop({ processes, folder }) {
-  await Promise.all(processes.map((one) => one.kill()));
+/** Kills, because an Apache broker needs ten seconds for a clean end. Node writes a profile only at a clean end. */
+async function stop({ name, processes, folder }) {
+  const isProfiled = name === 'embedded' && options.nodeArgs.includes('--cpu-prof');
+  await Promise.all(processes.map((one) => one.kill(isProfiled ? 'SIGTERM' : 'SIGKILL')));
   rmSync(folder, { recursive: true, force: true });
 }
 

@@ -39,8 +39,8 @@ export function launch(title, command, args, options = {}) {
     pid: child.pid,
     exited,
     output: () => tail.join('\n'),
-    async kill() {
-      child.kill('SIGKILL');
+    async kill(signal = 'SIGKILL') {
+      child.kill(signal);
       await exited;
     },
   };
