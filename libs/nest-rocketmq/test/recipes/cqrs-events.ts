@@ -83,6 +83,7 @@ class Shipping {
     RocketMQModule.forRootAsync({
       useFactory: () => ({
         namesrvAddr: process.env.NAMESRV_ADDR ?? '127.0.0.1:9876',
+        ensureTopics: 'create',
         waitForBrokerMs: 60_000,
       }),
     }),
