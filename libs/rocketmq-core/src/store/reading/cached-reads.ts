@@ -7,7 +7,8 @@ const PAUSE_FACTOR = 300;
 
 /**
  * Tries the small reads of a query on the main thread, where they cost a fraction of a trip to the background if the page cache has their data. Node
- * cannot ask whether it does, so a slow read sends the following ones to the background. The disk thus takes at most 1/300 of the thread's time.
+ * cannot ask whether it does, so a slow read that may have waited for the disk sends the following ones to the background. Such reads thus take at most
+ * 1/300 of the thread's time.
  */
 export class CachedReads {
   private pausedUntilMs = -Infinity;

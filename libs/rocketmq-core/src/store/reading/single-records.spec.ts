@@ -18,7 +18,7 @@ describe('old records that are found by their offsets', () => {
 
   async function open(): Promise<void> {
     clock = new FakeClock();
-    store = makeStore(files, { mappedFileSizeCommitLog: 4 * 1024 * 1024 }, { clock, countWaits: () => countWaits() });
+    store = makeStore(files, { mappedFileSizeCommitLog: 4 * 1024 * 1024, maxIndexNum: 1024 }, { clock, countWaits: () => countWaits() });
     await store.open();
   }
 
@@ -55,6 +55,16 @@ describe('old records that are found by their offsets', () => {
   it('reads the small hits of a query at once while the page cache has them', async () => {
     await fill(1000);
     expect([await hits(), logReads()]).toEqual([numbers, []]);
+  });
+
+  it('follows a short chain of the index at once, and reads the rest of a long one in the background', async () => {
+    await fill(1000);
+    const backgroundReadsFor = async (maxNum: number) => {
+      expect((await store.queryByKey({ ...query, maxNum })).records.map(bodyOf)).toEqual(numbers.slice(-maxNum));
+      return files.begun.splice(0).length;
+    };
+    expect(await backgroundReadsFor(3)).toBe(0);
+    expect(await backgroundReadsFor(12)).toBe(1);
   });
 
   /** Lets each synchronous read take 10 ms. @returns a function that counts these reads */
