@@ -74,7 +74,7 @@ describe('the recipes', () => {
   });
 
   it('run: events of @nestjs/cqrs', async () => {
-    const testing = await RocketMQTesting.start({ topics: ['order-events'] });
+    const testing = await RocketMQTesting.start({ broker: { autoCreateTopicEnable: false } });
     process.env.NAMESRV_ADDR = testing.namesrvAddr;
     const handled: object[] = [];
     const attempts: string[] = [];
