@@ -32,7 +32,7 @@ describe('docs/reference/grpc.md with rocketmq dev', () => {
 
   it('has commands that work', async () => {
     const commands = [...page.matchAll(/`rocketmq (update[^`]+)`/g)].map(([, words = '']) => words.split(' '));
-    expect(commands).toHaveLength(3);
+    expect(commands).toHaveLength(4);
     for (const words of commands)
       expect(await new Program(process.execPath, ['apps/console/dist/cli/main.js', ...words, '-n', dev.namesrvAddr]).exited).toBe(0);
   });
