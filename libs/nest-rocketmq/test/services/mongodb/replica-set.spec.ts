@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { MongoClient } from 'mongodb';
 import mongoose from 'mongoose';
 import { eventually } from 'rocketmq-core/internal/testing';
@@ -32,7 +33,10 @@ describe('the MongoDB backend', () => {
       module: (relay) => RocketMQDatabaseModule.forRoot({ adapter: mongodbAdapter(client), createTables: true, relay }),
       deleteMarks: () => world.db.collection('rocketmq_transactions').deleteMany({}),
       whileDown: async (work) => {
-        await world.server.restart(work);
+        // The driver can wait forever for the `drain` of a socket that closes during a write (`writeCommand` in cmap/connection.js). While the
+        // server is down, the watchdog needs more than the event's minute to end that wait, so the work begins when the old connections are gone.
+        const cleared = once(client, 'connectionPoolCleared');
+        await world.server.restart(() => cleared.then(work));
         await eventually('the client finds the server', () => client.db().command({ ping: 1 }), Boolean);
       },
     });
