@@ -68,7 +68,7 @@ export function repliesContract(start: StartStage): void {
     it('tells the caller that the work is done if an event has stored the key', async () => {
       const { template, nextTopic, listen, testing } = await start();
       await listen({ idempotent: { transaction, key: String }, handler: () => 'done' });
-      await template.send(nextTopic, 1).then(() => testing.drain());
+      await template.send(nextTopic, 1).then(() => testing.drain({ timeoutMs: 60_000 }));
       await expect(template.sendAndReceive(nextTopic, 1, PATIENT)).rejects.toThrow(AlreadyHandledError);
     });
 

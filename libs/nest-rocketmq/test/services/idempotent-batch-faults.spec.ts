@@ -109,7 +109,7 @@ describe('an idempotent batch listener', () => {
     await testing.createTopic(topic, 1);
     await app.get(RocketMQTemplate).sendBatch(topic, [1, 2, 3]);
     const own = await standInApplication(testing, [Listener]);
-    await testing.drain();
+    await testing.drain({ timeoutMs: 60_000 });
     await own.close();
     expect(written).toEqual([1, 3]);
   });

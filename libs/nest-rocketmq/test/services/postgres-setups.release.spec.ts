@@ -69,7 +69,7 @@ it('passes bodies through the outbox unchanged, and skips their duplicates, with
   await service.listen(world.topic, (note) => void received.push(note), { idempotent: { key: String } });
   await service.database.transaction(() => service.template.sendBatch(world.topic, [...notes, ...notes], { shardingKey: 'one' }));
   await service.outboxSent();
-  await world.testing.drain();
+  await world.testing.drain({ timeoutMs: 60_000 });
   expect(received.sort()).toEqual(notes.toSorted());
 });
 

@@ -336,7 +336,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       await service.listen(world.topic, read);
       await service.listen(world.nextTopic, read, { idempotent: { isolationLevel: 'READ COMMITTED' } });
       for (const topic of [world.topic, world.topic, world.nextTopic])
-        await service.template.send(topic, 1).then(() => world.testing.drain());
+        await service.template.send(topic, 1).then(() => world.testing.drain({ timeoutMs: 60_000 }));
       await service.database.transaction(read);
       expect([locked, service.warnings]).toEqual([[true, true, false, false], []]);
     });

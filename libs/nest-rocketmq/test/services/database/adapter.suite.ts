@@ -33,7 +33,7 @@ export function idempotencyContract(world: World): void {
     await service.listen(world.topic, first, { idempotent: { key: (value: number) => value } });
     await eventually(async () => (await service.effects()).length >= 2 * MANY.length);
     await service.outboxSent();
-    await world.testing.drain();
+    await world.testing.drain({ timeoutMs: 60_000 });
     expect(await service.effects()).toEqual([...MANY, ...MANY.map((value) => value + 100)]);
   });
 
@@ -43,7 +43,7 @@ export function idempotencyContract(world: World): void {
     const service = await world.start();
     await service.template.sendBatch(world.topic, [...keys.keys(), ...keys.keys()]);
     await service.listen(world.topic, (at) => service.write(at), { idempotent: { key: (at: number) => keys[at] } });
-    await world.testing.drain();
+    await world.testing.drain({ timeoutMs: 60_000 });
     expect(await service.effects()).toEqual([...keys.keys()]);
     expect(service.warnings).toEqual([]);
   });

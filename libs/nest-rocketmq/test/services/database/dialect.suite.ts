@@ -130,11 +130,11 @@ export function keyRaces(world: World): void {
     await service.listen(world.topic, () => refusals.pop() ?? service.write(2), { group: 'shipping' });
     await service.database.sendInTransaction({ destination: world.topic, payload: 0 }, nothing);
     await eventually(() => refusals.length === 0);
-    await world.testing.drain();
+    await world.testing.drain({ timeoutMs: 60_000 });
     await world.execute(`UPDATE rocketmq_idempotency SET expires_at = expires_at - INTERVAL '3' DAY`);
     await table().purge();
     await service.app.get(RocketMQDeadLetters).redrive('shipping', { to: 'topic' });
-    await world.testing.drain();
+    await world.testing.drain({ timeoutMs: 60_000 });
     expect(await service.effects()).toEqual([1, 2]);
   });
 

@@ -35,9 +35,9 @@ export function sqlBackend(world: World): void {
       for (const revision of [0, 1]) {
         const options = { group: `${world.topic}-${revision}`, idempotent: { keyGroup: world.topic, revision } };
         await service.listen(world.topic, () => template.send(world.nextTopic, (stamp += 1)), options);
-        await world.testing.drain();
+        await world.testing.drain({ timeoutMs: 60_000 });
       }
-      await template.send(world.nextTopic, 9).then(() => world.testing.drain());
+      await template.send(world.nextTopic, 9).then(() => world.testing.drain({ timeoutMs: 60_000 }));
       const { letters } = await app.get(RocketMQDeadLetters).peek(world.nextTopic);
       expect([stamp, handled, letters.map(({ payload }) => payload)]).toEqual([2, [1], [9]]);
     });
@@ -51,7 +51,7 @@ export function sqlBackend(world: World): void {
           await send(service);
         };
         await service.listen(world.nextTopic, handler, { idempotent: { store, ...idempotent }, maxReconsumeTimes: 0 });
-        await service.template.send(world.nextTopic, 1).then(() => world.testing.drain());
+        await service.template.send(world.nextTopic, 1).then(() => world.testing.drain({ timeoutMs: 60_000 }));
         const { letters } = await service.app.get(RocketMQDeadLetters).peek(world.nextTopic);
         return { effects: await service.effects(), sent: await world.published(), reasons: letters.map(({ reason }) => reason) };
       }

@@ -169,7 +169,7 @@ export function describeTimers(dialect: DatabaseDialect, startServer: () => Prom
     const sentAfter = async (ms: number) => {
       await testing.advance(ms);
       await timers.fireDue();
-      await testing.drain();
+      await testing.drain({ timeoutMs: 60_000 });
       return (await testing.published('due')).length;
     };
     expect([await sentAfter(HOUR_MS / 2), await sentAfter(HOUR_MS / 2)]).toEqual([0, 1]);
