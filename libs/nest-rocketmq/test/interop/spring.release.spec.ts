@@ -84,7 +84,9 @@ describe.each([
   }
 
   it('answers a request from Spring', () => {
-    expect([...lines, ...warnings].filter((text) => /^answer|request/.test(text))).toEqual(['answer 300']);
+    // On a busy machine, Java reports how long its first lookup of the route has taken (DefaultMQProducerImpl.prepareSendRequest).
+    const output = lines.filter((text) => !text.includes('prepare send request'));
+    expect([...output, ...warnings].filter((text) => /^answer|request/.test(text))).toEqual(['answer 300']);
   });
 
   it('reports once that the messages of syncSendOrderly have no key', async () => {
