@@ -13,6 +13,11 @@ import { assertNoWarnings, freePort, Terminal, TIMEOUT_MS } from './terminal.mjs
 
 /** Takes the place of the download by `npx` or `pnpm dlx`, which the settings of a machine may forbid. The skills for coding agents are another download. */
 const NEST_NEW = `node "${resolve('node_modules/@nestjs/cli/bin/nest.js')}" new --skip-skills`;
+/**
+ * `nest new` installs the latest releases of many tools. A new release may require another one that the registry does not serve yet, which says nothing
+ * about this project. npm therefore leaves out the releases of the last week.
+ */
+const RELEASE_AGE_MS = 7 * 24 * 3_600_000;
 /** Vitest's default limits of a few seconds are too short for a busy machine. */
 const PATIENT = `-- --hookTimeout ${TIMEOUT_MS} --testTimeout ${TIMEOUT_MS}`;
 
@@ -37,7 +42,8 @@ export async function createApplication(folder, tarball, { manager, env, checkou
       cwd = join(cwd, command.slice('cd '.length));
       copyFileSync(tarball, join(cwd, /nest-rocketmq-full-\S+/.exec(text)[0]));
     } else {
-      await new Terminal(command.replace(/^(npx|pnpm dlx) @nestjs\/cli new/, NEST_NEW), { cwd, env, timeoutMs: 3 * TIMEOUT_MS }).succeeds();
+      const nestNew = `npm_config_before=${new Date(Date.now() - RELEASE_AGE_MS).toISOString()} ${NEST_NEW}`;
+      await new Terminal(command.replace(/^(npx|pnpm dlx) @nestjs\/cli new/, nestNew), { cwd, env, timeoutMs: 3 * TIMEOUT_MS }).succeeds();
     }
   }
   const { version } = manifest(join(cwd, 'node_modules/vitest'));
