@@ -18,6 +18,8 @@ interface LedgerParts {
   readonly program: string;
   /** After this time without a debit or credit, the ledger counts as stuck. */
   readonly patienceMs: number;
+  /** A stall does not end before a process has printed this text, however busy the machine is. */
+  readonly stallsUntil?: string;
 }
 
 /** Long enough for several rounds of checks. */
@@ -104,6 +106,7 @@ export class Ledger {
       // On a busy machine, the processes may need longer than the stall to begin their first transactions.
       await this.until('a blocked debit', async () => (await select(this.library, BLOCKED_DEBITS[this.parts.dialect])).length > 0);
       await adapter.query(tx, `SELECT ${adapter.dialect === 'mysql' ? 'sleep' : 'pg_sleep'}(${STALL_SECONDS})`, []);
+      await this.until('the end of the stall', () => this.processes.some(({ log }) => log.includes(this.parts.stallsUntil ?? '')));
     });
   }
 

@@ -17,8 +17,11 @@ describe('the ledger finds', () => {
   });
 
   it.concurrent('a check that only reads', async () => {
-    const wrong = `return runner.maintain(async (query) => (await sql.stateOf(query, id)) ?? 'rollback'); $&`;
+    // Each check first reads with an infinite age, and only the result of its last read goes to the broker.
+    const stallsUntil = 'a check has guessed';
+    const guess = `(ageMs < Infinity && console.log('${stallsUntil}'), 'rollback')`;
+    const wrong = `return runner.maintain(async (query) => (await sql.stateOf(query, id)) ?? ${guess}); $&`;
     const planted = { file: 'sql/tables/transaction-log.js', right: /return runner\.run\(/, wrong, fault: 'stall' } as const;
-    await expect(runLedger('postgres', { planted })).rejects.toThrow(/stuck.*100 debits, \d\d credits/);
+    await expect(runLedger('postgres', { planted, stallsUntil })).rejects.toThrow(/stuck.*100 debits, \d\d credits/);
   });
 });

@@ -37,6 +37,7 @@ interface Planted {
 interface LedgerOptions {
   readonly startCluster?: () => Promise<FeatureCluster>;
   readonly planted?: Planted;
+  readonly stallsUntil?: string;
   readonly child?: 'ledger-child' | 'ledger-typeorm-child';
 }
 
@@ -64,7 +65,7 @@ const ourCluster = () => Cluster.start({ broker: { ...ledgerConf, rebalanceLockM
 /** Runs the ledger on new servers. @returns its audit */
 export async function runLedger(
   dialect: DatabaseDialect,
-  { startCluster = ourCluster, planted, child = 'ledger-child' }: LedgerOptions = {},
+  { startCluster = ourCluster, planted, stallsUntil, child = 'ledger-child' }: LedgerOptions = {},
 ) {
   Logger.overrideLogger(false);
   const folder = await mkdtemp(join(tmpdir(), 'ledger-'));
@@ -74,7 +75,7 @@ export async function runLedger(
   );
   const [server, cluster] = await Promise.all([dialect === 'mysql' ? MySql.start() : Postgres.start(), startCluster()]);
   const { namesrvAddr } = cluster;
-  const ledger = new Ledger({ dialect, server, namesrvAddr, program, patienceMs: planted === undefined ? 90_000 : 25_000 });
+  const ledger = new Ledger({ dialect, server, namesrvAddr, program, stallsUntil, patienceMs: planted === undefined ? 90_000 : 25_000 });
   try {
     await createTopics(namesrvAddr);
     if (planted === undefined) {
