@@ -100,6 +100,28 @@ describe('the hooks that Nest gives instrumentations', () => {
     await app.close();
   });
 
+  it('deliver a message again whose asynchronous start hook has failed', async () => {
+    const handled = new Arrivals<number>();
+    const starts = new Arrivals<unknown>();
+    const { app, template } = await hooked(
+      'hooks-reject',
+      (payload) => Promise.resolve(handled.add(payload)),
+      (_, context, done) => {
+        starts.add(context);
+        return starts.items.length === 1 ? Promise.reject(new Error('a broken instrumentation')) : done();
+      },
+      () => undefined,
+    );
+    await template.send('hooks-reject', 1);
+    await starts.atLeast(1);
+    await testing.drain();
+    expect(handled.items).toEqual([]);
+    await testing.advance(60_000);
+    await handled.atLeast(1);
+    expect(handled.items).toEqual([1]);
+    await app.close();
+  });
+
   it('do no harm when the end one throws: the message counts as its handler ended', async () => {
     const handled = new Arrivals<number>();
     const { app, template } = await hooked(

@@ -1,11 +1,12 @@
 import { Logger } from '@nestjs/common';
 import type { ModulesContainer } from '@nestjs/core';
+import { isPromise } from 'rocketmq-core/internal/base';
 import { ROCKETMQ_TRANSPORT } from '../rocketmq.tokens.js';
 import { ObserveTraces } from './observe-traces.js';
 import type { RocketMQContext } from './rocketmq.context.js';
 import { logText } from '../common/log-text.js';
 
-type StartHook = (transportId: symbol, context: RocketMQContext, done: () => Promise<void>) => void;
+type StartHook = (transportId: symbol, context: RocketMQContext, done: () => Promise<void>) => unknown;
 type EndHook = (transportId: symbol, context: RocketMQContext) => void;
 
 /** The hooks that an instrumentation, such as @nestjs/observe, sets on a transport. Nest 10 and the first releases of Nest 11 have none. */
@@ -33,7 +34,7 @@ const UNTRACED_REMEDY = 'With @nestjs/observe, make sure that traceIdGenerator a
 export class HookRunner {
   private hasWarned = false;
 
-  /** @param survivesStartError whether a call runs untraced, instead of failing, if the start hook throws */
+  /** @param survivesStartError whether a call runs untraced, instead of failing, if the start hook throws or rejects */
   constructor(
     private readonly traces: ObserveTraces | undefined,
     private readonly survivesStartError = false,
@@ -44,7 +45,7 @@ export class HookRunner {
     const { transportId, start } = hooks;
     const { context } = call;
     if (start === undefined) return call.run();
-    return new Promise((resolve) => {
+    return new Promise((resolve, reject) => {
       let finished: Promise<void> | undefined;
       const runToEnd = async (key: string | undefined) => {
         const ended = call.run();
@@ -59,13 +60,20 @@ export class HookRunner {
         }
       };
       const runOnce = (key?: string) => (finished ??= runToEnd(key));
-      try {
-        if (this.traces === undefined) start(transportId, context, () => runOnce());
-        else this.traces.open((done) => start(transportId, context, done), runOnce);
-      } catch (error) {
-        if (!this.survivesStartError) throw error;
+      const onStartError = (error: Error) => {
+        if (!this.survivesStartError) return reject(error);
         this.warnUntraced(context, error);
         void runOnce();
+      };
+      const begin = (done: () => Promise<void>) => {
+        const started = start(transportId, context, done);
+        if (isPromise(started)) started.then(undefined, onStartError);
+      };
+      try {
+        if (this.traces === undefined) begin(() => runOnce());
+        else this.traces.open(begin, runOnce);
+      } catch (error) {
+        onStartError(error as Error);
       }
     });
   }
