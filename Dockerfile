@@ -1,14 +1,14 @@
 # One image for `serve`, `namesrv`, `broker`, `dev`, `console` and the commands of `rocketmq`.
 # docker/compose.yaml starts both servers with users that log in, docker/compose.dev.yaml a local RocketMQ without a login.
 # docker/compose.serve.yaml runs everything in one container, and docker/compose.failover.yaml and the chart run a set of three.
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /src
 COPY . .
 RUN node scripts/prepare.mjs pages
 # Installs once more, only what the programs need at run time. The builds stay.
 RUN npm ci --omit=dev --loglevel=error -w rocketmq-broker -w rocketmq-namesrv -w rocketmq-console -w rocketmq-core -w rocketmq-grpc -w rocketmq-server
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 # The store, the settings of the name server and the data of `dev` are below the home folder.
 ENV NODE_ENV=production HOME=/data
 RUN useradd --system --uid 10001 --home-dir /data --create-home rocketmq

@@ -144,11 +144,11 @@ async function prepare({ scope, chains }) {
   if (failure !== undefined) throw failure.reason;
 }
 
-/** Rolldown and Vite need these versions. On older ones npm leaves out their binaries, and the error would blame the lock file. */
+/** Rolldown and Vite need Node 22.12. On older ones npm leaves out their binaries, and the error would blame the lock file. */
 function checkNode() {
   const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) return;
-  throw new Error(`Node ${process.versions.node} is too old to build RocketMQ: install Node 20.19, or 22.12 or later`);
+  if (major > 22 || (major === 22 && minor >= 12)) return;
+  throw new Error(`Node ${process.versions.node} is too old to build RocketMQ: install Node 26 or later`);
 }
 
 try {

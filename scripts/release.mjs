@@ -7,8 +7,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { manifest, projects } from './build/tree.mjs';
 import { fullTarballName, packFull } from './release/full-package.mjs';
-import { serverEngines, SERVERS } from './release/server-engines.mjs';
-import { copyPackage, packCopies, withStaging, writeManifest } from './release/staging.mjs';
+import { copyPackage, packCopies, withStaging } from './release/staging.mjs';
 
 /** npm's trusted publishing requires that a manifest names the repository whose workflow publishes it. Outside GitHub Actions, the repository is unknown. */
 function repositoryField({ GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name }) {
@@ -18,7 +17,6 @@ function repositoryField({ GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name })
 const packSeparately = (packages, out, fields) =>
   withStaging((staging) => {
     for (const project of packages) copyPackage(project, join(staging, project), { ...manifest(project), ...fields });
-    for (const project of SERVERS) writeManifest(join(staging, project), { ...manifest(project), ...fields, engines: serverEngines });
     packCopies(staging, packages, out);
   });
 

@@ -15,23 +15,16 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { os: macos-latest, node: 24 }
-          - { os: windows-latest, node: 24 }
-          - { os: ubuntu-latest, node: 22 }
-          # ci.yml runs `npm test` with these two.
-          - { os: ubuntu-latest, node: 24, hasRunQuickTests: true }
-          - { os: ubuntu-latest, node: 26, hasRunQuickTests: true }
+        os: [macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
-      - if: ${{ !matrix.hasRunQuickTests }}
-        run: npm test
+      - run: npm test
       - run: npm run jest -- --selectProjects extended
       - run: npm run build
       - run: node scripts/checks/systems/scene.mjs

@@ -11,22 +11,6 @@ permissions:
   contents: read
 
 jobs:
-  test:
-    strategy:
-      fail-fast: false
-      matrix:
-        # The job `steps` runs `npm test` with Node 20.
-        node: [24, 26]
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: ${{ matrix.node }}
-          cache: npm
-      - run: npm test
-
   steps:
     strategy:
       fail-fast: false
@@ -43,7 +27,7 @@ jobs:
     timeout-minutes: 45
     # .ci/run installs Debian's packages, and its power cuts and partitions need loop devices and network namespaces.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --volume /dev:/dev
     steps:
       - uses: actions/checkout@v5

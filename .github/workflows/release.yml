@@ -19,7 +19,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --volume /dev:/dev
     steps:
       # The upgrades build the previous release from the history.
@@ -45,7 +45,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - uses: azure/setup-helm@v4
       - run: npm run docs:api
       - run: node scripts/release.mjs --tag "$GITHUB_REF_NAME"
@@ -55,7 +55,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
 
   # Runs only where the repository has the variable NPM_REGISTRY. It publishes the very files that the release has.
-  # npm first tries trusted publishing, which needs `id-token` and the npm of Node 24, and uses NPM_TOKEN only if that fails.
+  # npm first tries trusted publishing, which needs `id-token`, and uses NPM_TOKEN only if that fails.
   publish:
     needs: release
     if: vars.NPM_REGISTRY != ''
@@ -70,7 +70,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           registry-url: ${{ vars.NPM_REGISTRY }}
       - run: gh release download "$GITHUB_REF_NAME" --dir artifacts/release
         env:

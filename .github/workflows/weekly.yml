@@ -22,7 +22,7 @@ jobs:
     timeout-minutes: 120
     # Some of the specs need loop devices and network namespaces.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --volume /dev:/dev
     steps:
       # Others build the previous release from the history.

@@ -2,8 +2,8 @@
 import { expect, it } from '@jest/globals';
 import { createRequire } from 'node:module';
 import { fullManifest } from './full-package.mjs';
-import { SERVERS } from './server-engines.mjs';
 
+const SERVERS = ['apps/broker', 'apps/namesrv'];
 const manifestOf = (project) => createRequire(import.meta.url)(`../../${project}/package.json`);
 
 it('lets no part of an installation from git or from the package file require a newer Node than the Nest package', () => {

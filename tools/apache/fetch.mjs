@@ -33,7 +33,7 @@ function fail(message) {
 function needTool(command, versionFlag) {
   const probe = spawnSync(command, [versionFlag], { stdio: 'ignore' });
   if (probe.error || probe.status !== 0) {
-    fail(`"${command}" does not run here. The suites against Apache RocketMQ need a JDK (8 or later) and Maven (3.6 or later) in PATH.`);
+    fail(`"${command}" does not run here. The suites against Apache RocketMQ need JDK 25 and Maven in PATH.`);
   }
 }
 

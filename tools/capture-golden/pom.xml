@@ -13,7 +13,7 @@
     <!-- The classes under observation. -Drocketmq.version=5.3.3 captures the other set. -->
     <rocketmq.version>5.5.0</rocketmq.version>
     <golden.out>${project.build.directory}/golden</golden.out>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 

@@ -63,7 +63,7 @@ for (const [index, [, was, is]] of [...breaks, ...additions].entries())
   ])
     sources.set(`/${side}-${index}.d.ts`, `export ${text.replace(/^(class|function|const)/, 'declare $1')};`);
 
-const options = { strict: true, target: ts.ScriptTarget.ES2023, types: [] };
+const options = { strict: true, target: ts.ScriptTarget.ES2024, types: [] };
 const host = ts.createCompilerHost(options);
 const program = ts.createProgram([...sources.keys()], options, {
   ...host,

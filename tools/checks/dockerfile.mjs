@@ -3,7 +3,6 @@
 // right release of Node.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { serverEngines } from '../../scripts/release/server-engines.mjs';
 
 const violations = [];
 const read = (path) => readFileSync(path, 'utf8');
@@ -83,11 +82,11 @@ const [namesrvPort, brokerPort] = [portOf(ports.namesrv), portOf(ports.broker)];
 const controllerPort = /CONTROLLER_ADDR: [\w-]+:(\d+)/.exec(read('docker/compose.failover.yaml'))?.[1];
 const wanted = [namesrvPort, controllerPort, brokerPort, brokerPort - 2, brokerPort + 1, grpcPort, consolePort, managementPort].join(' ');
 expect(of('EXPOSE').join(' ') === wanted, `EXPOSE ${of('EXPOSE').join(' ')}: the ports are ${wanted}`);
-// The images use the newest major version of Node that the broker names.
-const [, newest] = /(\d+)\.\d+\.\d+$/.exec(serverEngines.node);
+// The images use the major version of Node that the packages require.
+const [major] = /\d+/.exec(JSON.parse(read('package.json')).engines.node);
 for (const file of ['Dockerfile', 'apps/sample-order/standalone/Dockerfile'])
   for (const [, image] of read(file).matchAll(/^FROM (\S+)/gm))
-    expect(image.startsWith(`node:${newest}-`), `${file} uses ${image} instead of Node ${newest}`);
+    expect(image.startsWith(`node:${major}-`), `${file} uses ${image} instead of Node ${major}`);
 
 // `rocketmq dev` has no login, so its compose file publishes ports on loopback only.
 const dev = read('docker/compose.dev.yaml');

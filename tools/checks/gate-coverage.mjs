@@ -1,7 +1,7 @@
 // The rules by which the name of a spec selects its gate.
 
 /** A call of Jest in a step: its variables, and its arguments up to the next command or the end of a nested script. */
-const JEST_CALL = /((?:\w+=\S+ )*)(?:node \S+with-node\.mjs \d+ )?npm (?:test|run --silent jest --( [^&"]*))/g;
+const JEST_CALL = /((?:\w+=\S+ )*)npm (?:test|run --silent jest --( [^&"]*))/g;
 
 /** @returns a command for each call of Jest in the step, which prints the files of that call instead of running them */
 export const listingsOf = (command) =>

@@ -1,7 +1,7 @@
 import { gateViolations, listingsOf } from './gate-coverage.mjs';
 
 it('turns each call of Jest in a step into a listing with the same variables and arguments', () => {
-  const step = `npm run --silent build && A=1 B=x:y node tools/versions/with-node.mjs 24 npm run --silent jest -- --selectProjects services '/(a|b)' && node newest.mjs "C=2 npm test"`;
+  const step = `npm run --silent build && A=1 B=x:y npm run --silent jest -- --selectProjects services '/(a|b)' && node newest.mjs "C=2 npm test"`;
   expect(listingsOf(step)).toEqual([
     `A=1 B=x:y npm run --silent jest -- --selectProjects services '/(a|b)' --listTests`,
     'C=2 npm run --silent test -- --listTests',

@@ -33,8 +33,8 @@ export function publicEntries(root) {
 export const declarationsProgram = (root, files) =>
   ts.createProgram(files, {
     module: ts.ModuleKind.NodeNext,
-    target: ts.ScriptTarget.ES2023,
-    lib: ['lib.es2023.d.ts'],
+    target: ts.ScriptTarget.ES2024,
+    lib: ['lib.es2024.d.ts'],
     strict: true,
     types: ['node'],
     typeRoots: [join(root, 'node_modules/@types')],
@@ -69,7 +69,11 @@ function withSignatures(checker, symbols) {
     ts.forEachChild(node, visit);
   };
   for (const { declarations = [] } of found)
-    for (const node of declarations) if (!node.getSourceFile().fileName.includes('/node_modules/')) visit(node);
+    for (const node of declarations) {
+      // The type of a destructured constant is written after the whole pattern.
+      const typed = ts.isBindingElement(node) ? ts.walkUpBindingElementsAndPatterns(node) : node;
+      if (!node.getSourceFile().fileName.includes('/node_modules/')) visit(typed);
+    }
   return found;
 }
 

@@ -14,15 +14,7 @@ import { fullTarballName, PARTS, withFullImports } from '../../scripts/release/f
 import { buildLastRelease } from '../capture-release/build-last-release.mjs';
 import { runApplication } from './packages/applications.mjs';
 import { startCollector } from './packages/collector.mjs';
-import {
-  applications,
-  combinations,
-  furtherApplications,
-  furtherCombinations,
-  TUTORIAL_NODE,
-  TUTORIAL_PNPM,
-  VITEST,
-} from '../versions/combinations.mjs';
+import { applications, combinations, furtherApplications, furtherCombinations, TUTORIAL_PNPM, VITEST } from '../versions/combinations.mjs';
 import { runConsole } from './packages/console.mjs';
 import { runFull } from './packages/full.mjs';
 import { generators, runGenerators } from './packages/generators.mjs';
@@ -148,7 +140,7 @@ async function checkApplication(application, at) {
 
 /** Does what a new user does: follows the tutorial, and then runs generators. @returns the application, and lines for the log */
 async function followTutorial(manager) {
-  const env = await environmentWith({ node: TUTORIAL_NODE, manager: manager === 'pnpm' ? TUTORIAL_PNPM : undefined });
+  const env = await environmentWith({ manager: manager === 'pnpm' ? TUTORIAL_PNPM : undefined });
   const collector = await startCollector();
   const tools = { manager, env: { ...env, OBSERVE_ENDPOINT: collector.url } };
   try {
@@ -173,7 +165,7 @@ async function checkLastRelease() {
   const checkout = await buildLastRelease();
   const examples = await run(process.execPath, ['tools/checks/examples.mjs', checkout]);
   const collector = await startCollector();
-  const env = { ...(await environmentWith({ node: TUTORIAL_NODE })), OBSERVE_ENDPOINT: collector.url };
+  const env = { ...(await environmentWith()), OBSERVE_ENDPOINT: collector.url };
   const tools = { manager: 'npm', env, checkout };
   try {
     const tutorial = await runTutorial(await createApplication(join(folder, 'last-release'), fullTarball, tools), tools, collector);
@@ -186,7 +178,7 @@ async function checkLastRelease() {
 
 async function checkProduction() {
   const collector = await startCollector();
-  const tools = { manager: 'npm', env: { ...(await environmentWith({ node: TUTORIAL_NODE })), OBSERVE_ENDPOINT: collector.url } };
+  const tools = { manager: 'npm', env: { ...(await environmentWith()), OBSERVE_ENDPOINT: collector.url } };
   try {
     const shop = await createApplication(join(folder, 'production'), fullTarball, tools);
     await writeShop(shop, tools);

@@ -1,4 +1,4 @@
-// Runs the build on other systems and versions of Node, as far as Linux can host them. docs/reference/systems.md says what that shows.
+// Runs the build on other systems, as far as Linux can host them. docs/reference/systems.md says what that shows.
 // Usage: node tools/installs/systems.mjs <check ...>
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { commitCopy } from '../ci/work-tree.mjs';
 import { startProgram } from '../../scripts/checks/systems/program.mjs';
-import { alpine, node24, windows } from './systems/runtimes.mjs';
+import { alpine, windows } from './systems/runtimes.mjs';
 
 const SCENE_TIMEOUT_MS = 300_000;
 const scratch = mkdtempSync(join(tmpdir(), 'check-systems-'));
@@ -52,7 +52,6 @@ const checks = {
   windows: () => underWine(scene),
   'windows-start': () => underWine(freshStart),
   alpine: () => scene(alpine()),
-  node24: () => scene(node24()),
 };
 
 try {

@@ -36,7 +36,7 @@ export default class SharedEnvironment extends Environment {
   }
 
   handleTestEvent(event, state) {
-    super.handleTestEvent(event, state);
+    super.handleTestEvent(event);
     // Not earlier: jest-circus must load with the real timers, because it limits the real time of a test.
     if (event.name === 'setup') this.#time.start();
     if (event.name === 'test_start') {
@@ -53,7 +53,6 @@ export default class SharedEnvironment extends Environment {
   async teardown() {
     this.#time.stop();
     if (!this.isReusable) return super.teardown();
-    this.disableStorages();
     for (const symbol of Object.getOwnPropertySymbols(this.global)) {
       if (STATE_OF_FILE.test(symbol.description)) delete this.global[symbol];
     }

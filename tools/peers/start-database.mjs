@@ -13,7 +13,7 @@ export async function startDatabase(dialect) {
   for (const file of ['testing/free-ports', 'test/kit/tethered', 'test/kit/database-process', `test/kit/${dialect}`]) {
     const { code } = transformFileSync(join(import.meta.dirname, `../../libs/rocketmq-core/${file}.ts`), {
       swcrc: false,
-      jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
+      jsc: { parser: { syntax: 'typescript' }, target: 'es2024' },
     });
     mkdirSync(dirname(join(folder, file)), { recursive: true });
     writeFileSync(join(folder, `${file}.js`), code);

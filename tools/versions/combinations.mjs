@@ -1,5 +1,5 @@
 // The projects that install the packages. Together they cover each supported value once, instead of every combination.
-// Nest 12 consists of ES modules. Before Node 24.9 Jest cannot load them by `require`, so a transform compiles Nest to CommonJS.
+// Nest 12 consists of ES modules. Jest loads them by `require` only with `--experimental-vm-modules`, so a transform compiles Nest to CommonJS.
 
 import { manifest } from '../../scripts/build/tree.mjs';
 
@@ -37,24 +37,23 @@ export const furtherCombinations = [
 const mismatched = { skipsFirstStep: true, hasMismatch: true };
 
 /**
- * Existing applications. `way` names a command of installs.mjs. With `terminus` the health indicator is checked too. Without `node` and `manager`,
- * they use the Node and the npm of this machine.
+ * Existing applications. `way` names a command of installs.mjs. With `terminus` the health indicator is checked too. Without `manager`,
+ * they use the npm of this machine.
  */
 export const applications = [{ nest: '11.0.13', platform: 'express', manager: 'pnpm@10', way: 'pnpm', terminus: '^11' }];
 
 /** For the release check. With the tutorial and the row above, they cover each package manager and each form of the packages. */
 export const furtherApplications = [
-  { nest: '11.0.13', platform: 'fastify', node: '24', manager: 'npm@12', way: 'git' },
-  { nest: '10.4.0', platform: 'express', node: '20.19', manager: 'npm@10', way: 'npm', terminus: '^10' },
-  { nest: '10.4.22', platform: 'fastify', node: '22.12', manager: 'yarn@1', way: 'yarn', isMonorepo: true },
-  { nest: '10.4.15', platform: 'fastify', node: '20.19', manager: 'pnpm@9', way: 'pnpmSeparate' },
-  { nest: '11.1.18', platform: 'fastify', node: '22.12', manager: '@yarnpkg/cli-dist@4', way: 'yarn' },
-  { nest: '12.0.1', platform: 'express', node: '24', manager: 'npm@11', way: 'npmSeparate', terminus: '12.0.0', ...mismatched },
+  { nest: '11.0.13', platform: 'fastify', manager: 'npm@12', way: 'git' },
+  { nest: '10.4.0', platform: 'express', manager: 'npm@10', way: 'npm', terminus: '^10' },
+  { nest: '10.4.22', platform: 'fastify', manager: 'yarn@1', way: 'yarn', isMonorepo: true },
+  { nest: '10.4.15', platform: 'fastify', manager: 'pnpm@9', way: 'pnpmSeparate' },
+  { nest: '11.1.18', platform: 'fastify', manager: '@yarnpkg/cli-dist@4', way: 'yarn' },
+  { nest: '12.0.1', platform: 'express', manager: 'npm@11', way: 'npmSeparate', terminus: '12.0.0', ...mismatched },
 ];
 
-/** The major version that `nest new` installs. It does not support Node 20. */
+/** The major version that `nest new` installs. */
 export const TUTORIAL_VITEST = '5';
-export const TUTORIAL_NODE = '24';
 export const TUTORIAL_PNPM = 'pnpm@12';
 
 // Used only here; the repository itself uses Jest.

@@ -1,4 +1,4 @@
-// The combinations of Node, database servers and libraries that the checks run beyond the defaults. Each supported value appears once.
+// The combinations of database servers and libraries that the checks run beyond the defaults. Each supported value appears once.
 // `libraries` is a value of TEST_LIBRARIES, and `specs` is a pattern for paths below `test/services`.
 
 export const ciStacks = {
@@ -7,32 +7,28 @@ export const ciStacks = {
 
 export const releaseStacks = {
   'postgres-oldest': {
-    node: '22',
     servers: { postgres: '13' },
     libraries: 'oldest:prisma,drizzle',
     specs: '(atomicity|database|failover)/postgres',
   },
   'postgres-newest': {
-    node: '26',
     servers: { postgres: '18' },
     libraries: 'orms:sequelize,mikroOrm7',
     specs: '(atomicity|database|failover)/postgres',
   },
   'postgres-next': {
-    node: '24',
     servers: {},
     libraries: 'next:drizzle,prisma8',
     specs: '(atomicity|database|failover|rehearsal)/postgres',
   },
   'mysql-oldest': {
-    node: '24',
     servers: { mysql: '8.0' },
     libraries: 'oldest:typeOrmTransactional',
     specs: '(atomicity|database|failover)/mysql',
   },
-  'mysql-newest': { node: '24', servers: { mysql: '9.6' }, libraries: 'next:prisma,drizzle', specs: '(atomicity|database|failover)/mysql' },
-  orms: { node: '24', servers: {}, libraries: 'orms:mikroOrm6', specs: '(atomicity|failover)/mariadb|orms/' },
-  'mongodb-oldest': { node: '24', servers: { mongodb: '6.0' }, specs: 'mongodb/(mongoose-|replica-set)' },
+  'mysql-newest': { servers: { mysql: '9.6' }, libraries: 'next:prisma,drizzle', specs: '(atomicity|database|failover)/mysql' },
+  orms: { servers: {}, libraries: 'orms:mikroOrm6', specs: '(atomicity|failover)/mariadb|orms/' },
+  'mongodb-oldest': { servers: { mongodb: '6.0' }, specs: 'mongodb/(mongoose-|replica-set)' },
 };
 
 /** The variables that make the test kit start these servers and load these libraries. */

@@ -7,8 +7,8 @@ const indented = (json: string) =>
     .join('');
 
 describe('the views of a message body', () => {
-  it('indents JSON as JSON.stringify does', () => {
-    fc.assert(
+  it('indents JSON as JSON.stringify does', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 6 }), (value) => indented(JSON.stringify(value)) === JSON.stringify(value, null, 2)),
       { numRuns: runs(500) },
     );

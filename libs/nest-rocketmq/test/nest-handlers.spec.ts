@@ -86,7 +86,7 @@ class MakesTextOfAll implements ExceptionFilter {
 
 // The typed overloads of Nest 12 expect a payload and an event map.
 const pattern = (topic: string, transport?: Transport | symbol, extras: Record<string, unknown> = {}): MethodDecorator =>
-  (transport === undefined ? EventPattern(topic) : EventPattern(topic, transport, extras)) as MethodDecorator;
+  transport === undefined ? EventPattern<string>(topic) : EventPattern<string>(topic, transport, extras);
 
 const methodOf = (type: Type, name: string): unknown => Object.getOwnPropertyDescriptor(type.prototype, name)?.value;
 

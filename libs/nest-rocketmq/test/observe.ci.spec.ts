@@ -8,7 +8,7 @@ import { buffer } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import { Controller, ForbiddenException, Inject, Injectable, Module, Post, Scope, UseGuards, type ModuleMetadata } from '@nestjs/common';
-import { ModulesContainer, NestFactory } from '@nestjs/core';
+import { NestFactory } from '@nestjs/core';
 import * as microservices from '@nestjs/microservices';
 import { createObserveModule, TracerService, type ObserveOptions } from '@nestjs/observe';
 import { MongoClient } from 'mongodb';
@@ -144,10 +144,6 @@ async function start({ traceIdGenerator, rpc, isInstrumented = true, isStandalon
   const logger = { log: () => undefined, error: note, warn: note };
   const app = await NestFactory.create(App, { logger, abortOnError: false, instrument: isInstrumented ? ObserveInstrument : undefined });
   cleanups.push(() => app.close());
-  // Observe loads this package with `require`, which Jest does not allow for an ES module before Node 24.9.
-  const providers = [...app.get(ModulesContainer).values()].flatMap((module) => [...module.providers.values()]);
-  const agent = providers.find(({ name }) => name === 'RpcObserveAgentService')?.instance as object;
-  Object.assign(agent, { loadMicroservices: () => ({ ...microservices }) });
   if (parts.controllers !== undefined)
     app.connectMicroservice({ strategy: isStandalone ? RocketMQServer.standalone(options) : app.get(RocketMQServer) });
   await app.startAllMicroservices();

@@ -2,7 +2,7 @@ import * as api from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
 import { CompositePropagator, W3CBaggagePropagator, W3CTraceContextPropagator } from '@opentelemetry/core';
 import { MeterProvider, MetricReader, type DataPoint, type Histogram } from '@opentelemetry/sdk-metrics';
-import { BasicTracerProvider, type ReadableSpan } from '@opentelemetry/sdk-trace-base';
+import { TracerProvider, type ReadableSpan } from '@opentelemetry/sdk-trace';
 import { Arrivals } from './listening.js';
 
 class AskedReader extends MetricReader {
@@ -39,7 +39,7 @@ export class Telemetry {
     api.propagation.setGlobalPropagator(
       new CompositePropagator({ propagators: [new W3CTraceContextPropagator(), new W3CBaggagePropagator()] }),
     );
-    api.trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors: [processor] }));
+    api.trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [processor] }));
     return telemetry;
   }
 

@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { Injectable } from '@nestjs/common';
 import * as api from '@opentelemetry/api';
 import { W3CTraceContextPropagator } from '@opentelemetry/core';
-import { BasicTracerProvider, NoopSpanProcessor } from '@opentelemetry/sdk-trace-base';
+import { TracerProvider, NoopSpanProcessor } from '@opentelemetry/sdk-trace';
 import {
   DatabaseUnavailableError,
   Idempotent,
@@ -41,7 +41,7 @@ describe('traces, when a hook or a store fails', () => {
       api.propagation.disable();
       api.propagation.setGlobalPropagator(Object.assign(new W3CTraceContextPropagator(), broken));
       api.trace.disable();
-      api.trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors: [Object.assign(new NoopSpanProcessor(), broken)] }));
+      api.trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [Object.assign(new NoopSpanProcessor(), broken)] }));
       await cluster.createTopic(hook, 1);
       const seen = new Arrivals<number>();
       @Injectable()

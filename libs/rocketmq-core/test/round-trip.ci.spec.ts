@@ -66,10 +66,10 @@ function travel(frame: Frame, cut: number): Frame[] {
   return arrived;
 }
 
-function check(command: Command, direction: 'request' | 'response'): void {
+async function check(command: Command, direction: 'request' | 'response'): Promise<void> {
   const fields = command[direction];
   const naming = direction === 'request' ? command.naming : 'long';
-  fc.assert(
+  await fc.assert(
     fc.property(headersOf(fields), options, (header, { serialization, opaque, body, cut }) => {
       const sent: Frame = {
         code: direction === 'request' ? command.code : 0,
@@ -93,9 +93,9 @@ function check(command: Command, direction: 'request' | 'response'): void {
 }
 
 describe('every command survives the wire in both serialisations', () => {
-  it.each(allCommands.map((command) => [command.name, command] as const))('%s', (_, command) => {
-    check(command, 'request');
-    check(command, 'response');
+  it.each(allCommands.map((command) => [command.name, command] as const))('%s', async (_, command) => {
+    await check(command, 'request');
+    await check(command, 'response');
   });
 });
 

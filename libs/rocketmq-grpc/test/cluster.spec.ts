@@ -1,4 +1,3 @@
-import { deferred } from 'rocketmq-core/internal/base';
 import type { Route } from 'rocketmq-core/internal/remoting';
 import { AckMessage, ResponseCode, SendMessageV2, UnregisterBroker } from 'rocketmq-core/internal/protocol';
 import { Bed, owner, root, secured } from './kit/bed.js';
@@ -73,7 +72,7 @@ describe('a gateway whose master fails', () => {
   afterEach(() => bed.stop());
 
   it('takes a send from a frozen master to its successor', async () => {
-    const arrived = deferred<void>();
+    const arrived = Promise.withResolvers<void>();
     const frozen = () => new Promise<never>(() => arrived.resolve());
     bed = await Bed.start({ intercept: (route) => (route.command.code === SendMessageV2.code ? { ...route, handler: frozen } : route) });
     const sent = bed.client().send('t');
@@ -87,7 +86,7 @@ describe('a gateway whose master fails', () => {
   });
 
   it('does not repeat a cancelled send behind the later messages of its group', async () => {
-    const refused = deferred<void>();
+    const refused = Promise.withResolvers<void>();
     let refusalsLeft = 4;
     bed = await Bed.start({
       intercept: (route) => ({
@@ -111,7 +110,7 @@ describe('a gateway whose master fails', () => {
   });
 
   it('does not store the rest of a cancelled batch behind the later messages of its group', async () => {
-    const [stored, released] = [deferred<void>(), deferred<void>()];
+    const [stored, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     let sendCount = 0;
     const stallFirst = (handler: Route['handler']) => async (request: Parameters<Route['handler']>[0]) => {
       const reply = await handler(request);

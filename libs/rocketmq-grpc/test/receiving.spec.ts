@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Duplex, PassThrough } from 'node:stream';
-import { deferred } from 'rocketmq-core/internal/base';
 import { endpointOf, type Route } from 'rocketmq-core/internal/remoting';
 import { PopMessage } from 'rocketmq-core/internal/protocol';
 import { eventually } from 'rocketmq-core/internal/testing';
@@ -181,7 +180,7 @@ describe('receiving by gRPC', () => {
   });
 
   it('hands back a message whose broker answers too late', async () => {
-    const [popped, released] = [deferred<void>(), deferred<void>()];
+    const [popped, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const stall = (handler: Route['handler']) => async (request: Parameters<Route['handler']>[0]) => {
       const reply = await handler(request);
       popped.resolve();
@@ -257,7 +256,8 @@ describe('receiving by gRPC', () => {
 
   it('stops renewing a message whose response was lost with its connection, and goes on renewing one that arrived', async () => {
     const socket = connect(endpointOf(bed.gateway.endpoint));
-    const createConnection = () => Duplex.from({ readable: socket.pipe(new PassThrough()), writable: socket });
+    // Node accepts a pair of its own streams here, although its declarations name only web streams.
+    const createConnection = () => Duplex.from({ readable: socket.pipe(new PassThrough()), writable: socket } as never);
     const cutOff = bed.client(undefined, {}, { createConnection });
     const reconnected = bed.client(undefined, { 'x-mq-client-id': cutOff.id });
     await client.send('cut', 'arrived');

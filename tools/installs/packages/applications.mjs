@@ -84,7 +84,7 @@ async function checkDeclarations(path, shell, nest) {
  * @param application a row of combinations.mjs @returns its folder, and a line for the log
  */
 export async function runApplication(folder, application, { env: common, release }) {
-  const { nest, node = process.versions.node, manager = 'npm', way, platform, isMonorepo } = application;
+  const { nest, manager = 'npm', way, platform, isMonorepo } = application;
   mkdirSync(folder);
   // Yarn 1 caches a local tarball by its name, so a shared cache would install the package file of an earlier run.
   const env = manager === 'yarn@1' ? { ...common, YARN_CACHE_FOLDER: join(folder, 'cache') } : common;
@@ -106,6 +106,6 @@ export async function runApplication(folder, application, { env: common, release
   assert.deepEqual(versions(), before, 'the install has changed packages of the application');
   return {
     path,
-    line: `an existing application works: Nest ${nest}, ${platform}, ${isMonorepo ? 'webpack' : 'tsc'}, Node ${node}, ${manager}, ${way}`,
+    line: `an existing application works: Nest ${nest}, ${platform}, ${isMonorepo ? 'webpack' : 'tsc'}, ${manager}, ${way}`,
   };
 }

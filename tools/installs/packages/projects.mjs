@@ -71,8 +71,8 @@ export async function compile(path, files, { resolution, types = ['node'] } = {}
   const older = { module: 'commonjs', moduleResolution: resolution, ignoreDeprecations: '6.0' };
   const compilerOptions = {
     ...(resolution === undefined ? { module: 'nodenext' } : older),
-    target: 'es2023',
-    lib: ['es2023'],
+    target: 'es2024',
+    lib: ['es2024'],
     strict: true,
     skipLibCheck: true,
     esModuleInterop: true,
@@ -91,7 +91,7 @@ const SPECS = 'libs/nest-rocketmq/test/contract';
 
 /** Transforms packages for Jest. @param scope of the packages, which are ES modules but loaded by `require` */
 function compiledToCommonjs(scope) {
-  const options = { swcrc: false, jsc: { target: 'es2023' }, module: { type: 'commonjs' } };
+  const options = { swcrc: false, jsc: { target: 'es2024' }, module: { type: 'commonjs' } };
   return {
     transform: { [`/node_modules/${scope}/.+\\.js$`]: [resolve('node_modules/@swc/jest'), options] },
     transformIgnorePatterns: [`/node_modules/(?!${scope}/)`],

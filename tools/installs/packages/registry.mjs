@@ -8,8 +8,7 @@ import { emptyProject, nestOf, run } from './projects.mjs';
 import { freePort, Terminal, TIMEOUT_MS } from './terminal.mjs';
 import { environmentWith, toolFolder } from './toolchain.mjs';
 
-/** Later releases need Node 22. */
-export const VERDACCIO = 'verdaccio@6.8.0';
+export const VERDACCIO = 'verdaccio@6.10.4';
 
 async function startVerdaccio(folder, port) {
   // Our names have no uplink, so that a package of somebody else cannot take their place.

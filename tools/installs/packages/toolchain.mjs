@@ -1,7 +1,6 @@
-// Other releases of Node and of the package managers, kept in .cache.
+// Other releases of the package managers, kept in .cache.
 import { existsSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { condaNode } from '../systems/runtimes.mjs';
 import { run } from './projects.mjs';
 
 /** @param tool a package with its version, such as `pnpm@10` @returns the folder with its command */
@@ -12,9 +11,9 @@ export async function toolFolder(tool) {
   return bin;
 }
 
-/** @returns an environment whose PATH begins with the given Node and package manager; without them, those of this machine */
-export async function environmentWith({ node, manager } = {}) {
-  const folders = [manager && (await toolFolder(manager)), node && join(condaNode('linux-64', node), 'bin'), process.env.PATH];
+/** @returns an environment whose PATH begins with the given package manager; without one, that of this machine */
+export async function environmentWith({ manager } = {}) {
+  const folders = [manager && (await toolFolder(manager)), process.env.PATH];
   const registry = (await run('npm', ['config', 'get', 'registry'])).trim();
   return {
     ...process.env,

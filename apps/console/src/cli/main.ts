@@ -15,11 +15,10 @@ function onSignal(signal: NodeJS.Signals): void {
   interrupt.abort(signal);
 }
 
-/** Node 22 and later can keep compiled code. Its default folder is not used, because other users could put code there. */
+/** Node's default folder is not used, because other users could put code there. */
 function keepCompiledCode(): void {
   const { HOME: home } = process.env;
-  const { enableCompileCache } = module as { enableCompileCache?: (folder: string) => unknown };
-  if (home) enableCompileCache?.(`${home}/.cache/rocketmq`);
+  if (home) module.enableCompileCache(`${home}/.cache/rocketmq`);
 }
 
 async function runCommand(): Promise<void> {

@@ -1,5 +1,4 @@
 import { sleep } from 'rocketmq-core/internal/runtime';
-import { storageUsers } from '../common/async-storages.js';
 import { BufferedUnitOfWork } from '../backend/buffered-transaction.js';
 import { TransactionEndedError } from '../common/errors.js';
 import { distinctWarnings } from '../listener/listener-warnings.js';
@@ -117,7 +116,6 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
     const transaction = new MongoTransaction(server, parts.scope, { claim, onLongWait: leave, watchdog: parts.watchdog }, this.warnOnce);
     transaction.isSerializable = isSerializable;
     setOwner(transaction.client, transaction);
-    storageUsers().add(transaction);
     const ended = this.complete(transaction, work, options).finally(() => this.end(transaction, options, leave));
     if (options.isListener === true) this.ofListeners.set(transaction, ended);
     return ended;
@@ -184,14 +182,11 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
 
   private async end(transaction: MongoTransaction, { share }: RunOptions, leave: () => void): Promise<void> {
     await transaction.close();
-    const isCommitted = transaction.status === 'committed';
-    if (isCommitted) share?.recordCommit();
+    if (transaction.status === 'committed') share?.recordCommit();
     else if (share !== undefined && transaction.databaseError !== undefined)
       void this.slots.withhold(share, this.pause(share.recordConflict(this.slots.limit)));
     leave();
     await this.runHooks(transaction, this.server.clock, this.parts.connectionTimeoutMs);
     this.ofListeners.delete(transaction);
-    // The late work of a failed transaction must still find it in order to be refused.
-    if (isCommitted) storageUsers().delete(transaction);
   }
 }

@@ -41,9 +41,9 @@ describe('the topic of a pattern', () => {
     for (const topic of topics) expect(topic).toMatch(/^[A-Za-z\d-]{26,64}$/);
   });
 
-  it('is a valid topic for every string and object', () => {
+  it('is a valid topic for every string and object', async () => {
     const patterns = fc.oneof(fc.string({ unit: 'binary', maxLength: 300 }), fc.object({ maxDepth: 4 }), fc.double());
-    fc.assert(fc.property(patterns, (pattern) => topicProblem(patternTopic(pattern)) === undefined));
+    await fc.assert(fc.property(patterns, (pattern) => topicProblem(patternTopic(pattern)) === undefined));
   });
 
   it('refuses what is not a pattern, and lists the valid forms', () => {

@@ -65,7 +65,7 @@ async function deliver(): Promise<void> {
 
 describe('stacked decorators', () => {
   const stacked = 'Library.lend has several listener or pattern decorators';
-  const overTcp = EventPattern('lend', Transport.TCP) as MethodDecorator;
+  const overTcp = EventPattern<string>('lend', Transport.TCP);
 
   it.each([
     ['above', overTcp, listen()],

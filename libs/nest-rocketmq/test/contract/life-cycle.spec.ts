@@ -141,7 +141,7 @@ describe('the life of an application', () => {
       return Reject();
     };
     class OfNest {
-      @(EventPattern('alone-nest', ROCKETMQ_TRANSPORT, { group: 'alone-nest', retry: { decide }, ...from }) as MethodDecorator)
+      @EventPattern<string>('alone-nest', ROCKETMQ_TRANSPORT, { group: 'alone-nest', retry: { decide }, ...from })
       take() {
         throw new TypeError('the cause');
       }

@@ -212,7 +212,7 @@ type Declare = (options: { topic: string; group: string; consumeFrom: 'first' })
 const onEvent =
   (extras = {}): Declare =>
   ({ topic, ...options }) =>
-    EventPattern(topic, ROCKETMQ_TRANSPORT, { ...options, ...extras }) as MethodDecorator;
+    EventPattern<string>(topic, ROCKETMQ_TRANSPORT, { ...options, ...extras });
 
 interface Place {
   readonly name: string;

@@ -14,7 +14,7 @@ afterAll(async () => {
   for (const end of ends.reverse()) await end();
 });
 
-/** In a process, because nestjs-cls requires the ES modules of Nest, which Jest cannot do on Node 20. @returns the URL of the application */
+/** In a process, so that nestjs-cls loads the ES modules of Nest with Node's own `require`. @returns the URL of the application */
 async function startRecipe(namesrvAddr: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'request-context-'));
   ends.push(() => rm(folder, { recursive: true }));

@@ -31,7 +31,7 @@ async function compile(root: string, name: string, { nest, coreUrl }: { readonly
     jsc: {
       parser: { syntax: 'typescript', decorators: true },
       transform: { legacyDecorator: true, decoratorMetadata: true },
-      target: 'es2023',
+      target: 'es2024',
       keepClassNames: true,
     },
     module: name.endsWith('.cts') ? { type: 'commonjs', exportInteropAnnotation: true } : { type: 'es6' },

@@ -34,7 +34,7 @@ export {
 export { HighChurnMap, HighChurnSet } from './high-churn.js';
 export { INT32_MAX, readInt32, readInt64, SAFE_MAX, SAFE_MIN, saturate, writeInt32, writeInt64 } from './int64.js';
 export { nearestName } from './nearest-name.js';
-export { deferred, isPromise, type Deferred } from './promises.js';
+export { isPromise } from './promises.js';
 export { KIB, MIB, PAGE_SIZE, sizeOf, smallFileSizes } from './sizes.js';
 export { escapeCharacters, oneLine } from './one-line.js';
 export { byteEqual, byteOutside, bytesBefore, Words } from './words.js';

@@ -2,9 +2,9 @@ import { fc } from '../../test/kit/fast-check.js';
 import { readInt64, writeInt32, writeInt64 } from './int64.js';
 
 describe('big-endian numbers', () => {
-  it('are written as Buffer writes them', () => {
+  it('are written as Buffer writes them', async () => {
     const int32 = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), int32, fc.nat(8), (long, int, at) => {
         const [own, theirs] = [Buffer.alloc(24, 0xaa), Buffer.alloc(24, 0xaa)];
         writeInt64(own, long, at);

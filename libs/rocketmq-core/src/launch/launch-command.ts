@@ -14,11 +14,11 @@ export async function launch(command: () => Promise<unknown>): Promise<void> {
   await command();
 }
 
-/** Refuses only versions that lack `zlib.crc32`, and recommends those of `engines`. */
+/** Refuses only versions that cannot `require` an ES module, because the checks for Windows and Alpine run on older builds than `engines` names. */
 export function nodeProblem(version: string): string | undefined {
   const [major = 0, minor = 0] = version.split('.').map(Number);
-  if (major > 22 || (major === 22 && minor >= 2) || (major === 20 && minor >= 15)) return undefined;
-  return `Node ${version} is too old for RocketMQ: install Node 20.19, or 22.12 or later`;
+  if (major > 22 || (major === 22 && minor >= 12)) return undefined;
+  return `Node ${version} is too old for RocketMQ: install Node 26 or later`;
 }
 
 /** Whether a script of npm or npx runs one of our commands and waits for it. `rocketmq dev &` is meant to outlive its shell. */

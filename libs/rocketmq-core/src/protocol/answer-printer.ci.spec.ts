@@ -44,8 +44,8 @@ const given = (texts: fc.Arbitrary<string>): fc.Arbitrary<Given> =>
 describe('AnswerPrinter', () => {
   const printer = new AnswerPrinter('NODE_JS');
 
-  it('leaves the ext fields out of answers without a header, also between others', () => {
-    fc.assert(
+  it('leaves the ext fields out of answers without a header, also between others', async () => {
+    await fc.assert(
       fc.property(given(plainText), fc.nat(20), ({ header }, opaque) => {
         const frame = { code: 0, language: 'NODE_JS', version: VERSION, flag: FrameFlag.RESPONSE, remark: undefined, ext: undefined };
         for (const next of [opaque, opaque + 1]) {
@@ -60,8 +60,8 @@ describe('AnswerPrinter', () => {
     );
   });
 
-  it('writes the bytes that encodeFrame gives', () => {
-    fc.assert(
+  it('writes the bytes that encodeFrame gives', async () => {
+    await fc.assert(
       fc.property(given(plainText), (answer) => {
         const size = printer.print(Ask, answer);
         const isTwice = answer.header.note !== undefined && answer.ext?.has('note') === true;
@@ -72,7 +72,7 @@ describe('AnswerPrinter', () => {
     );
   });
 
-  it('writes answers that differ little from the one before', () => {
+  it('writes answers that differ little from the one before', async () => {
     const ext = new Map([['MSG_REGION', 'r']]);
     const few = <T>(...values: T[]) => fc.constantFrom(...values);
     const header = fc.record(
@@ -87,7 +87,7 @@ describe('AnswerPrinter', () => {
       remark: few(undefined, undefined, 'FOUND', '"é'),
       bodySize: few(0, 300),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(answers, { minLength: 2, maxLength: 20 }), (row) => {
         for (const answer of row) {
           const size = printer.print(Ask, answer);
@@ -99,8 +99,8 @@ describe('AnswerPrinter', () => {
     );
   });
 
-  it('leaves alone what needs an escape, and is right about everything else', () => {
-    fc.assert(
+  it('leaves alone what needs an escape, and is right about everything else', async () => {
+    await fc.assert(
       fc.property(given(fc.string({ unit: 'binary', maxLength: 10 })), (answer) => {
         const size = printer.print(Ask, answer);
         if (size > 0) expect(printer.bytes.subarray(0, size).equals(encoded(answer))).toBe(true);

@@ -44,10 +44,10 @@ describe('FrameSplitter', () => {
     expect(splitter.bufferedSize).toBe(0);
   });
 
-  it('is right for any cut of any frames', () => {
+  it('is right for any cut of any frames', async () => {
     const sizes = fc.array(fc.oneof(fc.nat(40), fc.nat(3000), fc.integer({ min: 60_000, max: 200_000 })), { minLength: 1, maxLength: 6 });
     const cuts = fc.array(fc.oneof(fc.integer({ min: 0, max: 9 }), fc.nat(70_000)), { maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, cuts, (frameSizes, chunkSizes) => {
         const frames = frameSizes.map((size) => frameOf(size));
         const delivered = split(cut(Buffer.concat(frames), chunkSizes));
@@ -57,9 +57,9 @@ describe('FrameSplitter', () => {
     );
   });
 
-  it('reserves at most 4 KiB ahead while memory is scarce, and joins the pieces when that changes within a frame', () => {
+  it('reserves at most 4 KiB ahead while memory is scarce, and joins the pieces when that changes within a frame', async () => {
     const steps = fc.array(fc.tuple(fc.oneof(fc.nat(9), fc.nat(5000), fc.nat(70_000)), fc.boolean()), { maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(300_000), steps, (size, chunks) => {
         const [bytes, splitter] = [frameOf(size), new FrameSplitter()];
         const sizes = chunks.map(([chunkSize]) => chunkSize);

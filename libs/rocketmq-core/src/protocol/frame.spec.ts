@@ -101,8 +101,8 @@ describe('a frame', () => {
     expect(decoded.ext?.get(long)).toBe('1');
   });
 
-  it('comes back as it was written in both serialisations', () => {
-    fc.assert(
+  it('comes back as it was written in both serialisations', async () => {
+    await fc.assert(
       fc.property(frames, (frame) => {
         expect(plain(decodeFrame(bytesOf(frame)))).toEqual(frame);
       }),
@@ -110,7 +110,7 @@ describe('a frame', () => {
     );
   });
 
-  it('is what it is or a violation, whatever the bytes are', () => {
+  it('is what it is or a violation, whatever the bytes are', async () => {
     const sound = frames.map(bytesOf);
     const broken = fc.tuple(sound, fc.array(fc.tuple(fc.nat(400), fc.nat(255)), { minLength: 1, maxLength: 6 })).map(([bytes, changes]) => {
       for (const [at, value] of changes) bytes[at % bytes.length] = value;
@@ -130,7 +130,7 @@ describe('a frame', () => {
         return isProtocolViolation(error) ? 'violation' : error;
       }
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(broken, framed, noise), (bytes) => {
         expect(['number', 'violation']).toContain(outcome(bytes));
       }),

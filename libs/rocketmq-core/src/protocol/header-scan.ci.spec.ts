@@ -39,8 +39,8 @@ describe('scanJsonHeader', () => {
     expect(header?.ext).toBeInstanceOf(ScannedExt);
   });
 
-  it('says of every header what the parser says, or nothing', () => {
-    fc.assert(
+  it('says of every header what the parser says, or nothing', async () => {
+    await fc.assert(
       fc.property(headers, (header) => {
         const printed = printJsonHeader(header);
         const scanned = plain(scan(printed));
@@ -50,9 +50,9 @@ describe('scanJsonHeader', () => {
     );
   });
 
-  it('never says more than the parser of damaged headers', () => {
+  it('never says more than the parser of damaged headers', async () => {
     const bytes = Buffer.from(typical);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 0, max: 255 }), (at, byte) => {
         const damaged = Buffer.from(bytes);
         damaged[at] = byte;
@@ -117,9 +117,9 @@ describe('headers of one connection', () => {
     expect(plain(known(learned(), header))).toEqual(parsed(Buffer.from(header)));
   });
 
-  it.each(['before', 'after'])('are known with any values and any opaque %s the fields', (place) => {
+  it.each(['before', 'after'])('are known with any values and any opaque %s the fields', async (place) => {
     const values = fc.record({ opaque: fc.nat(), extFields: fc.record({ a: text, b: fc.constantFrom('', 'T', 'TT'), c: text }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(values, { minLength: 2, maxLength: 5 }), (row) => {
         const [first, ...others] = row.map(({ opaque, extFields }) =>
           JSON.stringify(place === 'before' ? { opaque, extFields } : { extFields, opaque }),
@@ -173,8 +173,8 @@ describe('headers of one connection', () => {
     }
   });
 
-  it('say of every header what the parser says, or nothing', () => {
-    fc.assert(
+  it('say of every header what the parser says, or nothing', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(headers, fc.integer({ min: 1, max: 4 }), fc.nat(), fc.nat(255)), { maxLength: 6 }), (row) => {
         const memory = new HeaderMemory();
         for (const [header, times, at, byte] of row) {

@@ -4,9 +4,9 @@ import { HeaderTexts } from './header-texts.js';
 const latin1 = fc.string({ unit: fc.integer({ min: 0, max: 255 }).map((code) => String.fromCharCode(code)), maxLength: 50 });
 
 describe('HeaderTexts', () => {
-  it('gives plain texts as they are, whatever came before', () => {
+  it('gives plain texts as they are, whatever came before', async () => {
     const texts = new HeaderTexts();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.stringMatching(/^[ !#-[\]-~]{0,70}$/), (text) => {
         const bytes = Buffer.from(`<${text}>`);
         expect(texts.plain(bytes, 1, bytes.length - 1)).toBe(text);
@@ -15,9 +15,9 @@ describe('HeaderTexts', () => {
     );
   });
 
-  it('reads escapes as JSON does', () => {
+  it('reads escapes as JSON does', async () => {
     const texts = new HeaderTexts();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(latin1, fc.string({ unit: 'binary' }), fc.string({ minLength: 5000, maxLength: 5100 })), (text) => {
         for (const json of [JSON.stringify(text), escapedAll(text)]) {
           const bytes = Buffer.from(json);

@@ -40,10 +40,10 @@ describe('RequestPrinter', () => {
     return size === 0 ? undefined : Buffer.concat([printer.bytes.subarray(0, size), body]);
   };
 
-  it('writes the bytes that encodeFrame gives, property texts too', () => {
+  it('writes the bytes that encodeFrame gives, property texts too', async () => {
     const plain = fc.stringMatching(/^[ !#-[\]-~]{1,9}$/);
     const text = fc.array(fc.oneof(plain, fc.constantFrom('\u0001', '\u0002', '\u001f')), { maxLength: 9 }).map((parts) => parts.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(given(text), (request) => {
         expect(printed(request)?.equals(encoded(request))).toBe(true);
       }),
@@ -51,8 +51,8 @@ describe('RequestPrinter', () => {
     );
   });
 
-  it('writes the same bytes or none for any other text', () => {
-    fc.assert(
+  it('writes the same bytes or none for any other text', async () => {
+    await fc.assert(
       fc.property(given(fc.string({ unit: 'binary' })), (request) => {
         const bytes = printed(request);
         if (bytes !== undefined) expect(bytes.equals(encoded(request))).toBe(true);

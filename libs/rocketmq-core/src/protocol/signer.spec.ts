@@ -26,7 +26,7 @@ const frame = {
 } as const;
 
 describe('Signer', () => {
-  it('equals the HMAC of Node for any sequence of sent and received requests', () => {
+  it('equals the HMAC of Node for any sequence of sent and received requests', async () => {
     const [signer, memory] = [new Signer(), new HeaderMemory()];
     let withPattern = 0;
     const property = fc.property(requests, ({ fields, sizes, key }) => {
@@ -39,7 +39,7 @@ describe('Signer', () => {
         for (const one of [ext, received]) expect(signer.sign(one, body, key)).toBe(signatureOf(ext, body, key));
       }
     });
-    fc.assert(property, { numRuns: runs(300) });
+    await fc.assert(property, { numRuns: runs(300) });
     expect(withPattern).toBeGreaterThan(runs(300));
   });
 
@@ -67,7 +67,7 @@ describe('Signer', () => {
     expect(new Signer().verify(ext, [], 'key')).toBe(true);
   });
 
-  it('signs a header as it signs the encoded fields, wherever the keys stand in their order', () => {
+  it('signs a header as it signs the encoded fields, wherever the keys stand in their order', async () => {
     const request = { topic: optional(string), AAA: optional(offset), Middle: optional(boolean), a: optional(string) };
     const Ask = defineCommand({ code: 1, name: 'Ask', access: 'any', request, response: {} });
     const headers = fc.record({ topic: text, AAA: fc.maxSafeInteger(), Middle: fc.boolean(), a: text }, { requiredKeys: [] });
@@ -79,6 +79,6 @@ describe('Signer', () => {
       if (keys.securityToken !== undefined) ext.set(SECURITY_TOKEN, keys.securityToken);
       expect(signer.signHeader(Ask, header, body, keys)).toBe(size > 1024 ? undefined : signatureOf(ext, body, keys.secretKey));
     });
-    fc.assert(property, { numRuns: runs(300) });
+    await fc.assert(property, { numRuns: runs(300) });
   });
 });

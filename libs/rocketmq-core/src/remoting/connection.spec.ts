@@ -1,4 +1,4 @@
-import { type Deferred, deferred, OperationFailed, RequestRejected } from '../base/index.js';
+import { OperationFailed, RequestRejected } from '../base/index.js';
 import { defineCommand, encodeFrame, int, optional, required, ResponseCode, string } from '../protocol/index.js';
 import type { Logger } from '../runtime/index.js';
 import { FakeClock, type MemoryStream, streamPair } from '../../testing/index.js';
@@ -61,9 +61,9 @@ class World {
 
 /** A handler whose replies the test releases. */
 function waitingHandler() {
-  const open: Deferred<Reply<typeof Ask>>[] = [];
+  const open: PromiseWithResolvers<Reply<typeof Ask>>[] = [];
   const handler: Handle = () => {
-    const reply = deferred<Reply<typeof Ask>>();
+    const reply = Promise.withResolvers<Reply<typeof Ask>>();
     open.push(reply);
     return reply.promise;
   };
@@ -371,7 +371,7 @@ describe('the dispatcher', () => {
     const world = new World();
     const [left, right] = streamPair(world.clock);
     world.end(right, { handler: echo, accepted: true });
-    const answer = deferred<Buffer>();
+    const answer = Promise.withResolvers<Buffer>();
     left.attach({ data: (chunk) => answer.resolve(chunk), drained: () => undefined, closed: () => undefined });
     const ext = new Map([['question', 'x']]);
     left.write(

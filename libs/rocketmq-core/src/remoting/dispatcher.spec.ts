@@ -1,4 +1,4 @@
-import { deferred, RequestRejected } from '../base/index.js';
+import { RequestRejected } from '../base/index.js';
 import { defineCommand, required, ResponseCode, string } from '../protocol/index.js';
 import { type Logger, silentLogger } from '../runtime/index.js';
 import { FakeClock, type MemoryStream, streamPair } from '../../testing/index.js';
@@ -74,7 +74,7 @@ describe('the memory of an answer that is not sent', () => {
   });
 
   it('is given back when its connection has ended', async () => {
-    const late = deferred<Reply<typeof Ask>>();
+    const late = Promise.withResolvers<Reply<typeof Ask>>();
     const { clock, client, server, open } = newWorld(10, { handler: () => late.promise });
     open();
     const call = client.invoke(Ask, { question: 'x' }, { timeoutMs });

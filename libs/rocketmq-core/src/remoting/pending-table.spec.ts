@@ -59,12 +59,12 @@ describe('PendingTable', () => {
     expect(log).toEqual(['second expired']);
   });
 
-  it('keeps calls of any age apart, however many there are', () => {
+  it('keeps calls of any age apart, however many there are', async () => {
     const answered: number[] = [];
     const steps = fc.array(fc.record({ kind: fc.constantFrom('add', 'add', 'answer', 'withdraw', 'stranger'), pick: fc.nat() }), {
       maxLength: 400,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (all) => {
         const table = new PendingTable();
         const waiting: { opaque: number; id: number }[] = [];

@@ -1,4 +1,4 @@
-import { deferred, type OperationFailed } from '../base/index.js';
+import { type OperationFailed } from '../base/index.js';
 import {
   ConsumerSendMsgBack,
   defineCommand,
@@ -127,7 +127,7 @@ describe('RemotingServer', () => {
     const peer = await ScriptedPeer.connect(port);
     await peer.send(...encodeFrame(requestOf('a')));
     await peer.receive();
-    const gone = deferred<void>();
+    const gone = Promise.withResolvers<void>();
     for (const connection of server.peers) connection.onClose(() => server.peers.size === 0 && gone.resolve());
     peer.close();
     await gone.promise;
@@ -143,7 +143,7 @@ describe('RemotingServer', () => {
       return peer;
     };
     const peers = await Promise.all(Array.from({ length: 250 }, served));
-    const gone = deferred<void>();
+    const gone = Promise.withResolvers<void>();
     for (const connection of server.peers) connection.onClose(() => server.peers.size === 0 && gone.resolve());
     for (const peer of peers) peer.close();
     await gone.promise;
@@ -165,7 +165,7 @@ describe('RemotingServer', () => {
   });
 
   it('does not answer a failed send-back of a Go client, which would treat any response as a success', async () => {
-    const stored = deferred<Reply<typeof ConsumerSendMsgBack>>();
+    const stored = Promise.withResolvers<Reply<typeof ConsumerSendMsgBack>>();
     const sendBack = route(
       ConsumerSendMsgBack,
       ({ frame }) => (frame.opaque === 1 ? stored.promise : { code: ResponseCode.SYSTEM_ERROR }),
@@ -200,7 +200,7 @@ describe('RemotingServer', () => {
   });
 
   it('stops: finishes what runs, turns new requests away and ends when the peer stays', async () => {
-    const reply = deferred<Reply<typeof Ask>>();
+    const reply = Promise.withResolvers<Reply<typeof Ask>>();
     const { server, port } = await serve(({ header }) =>
       header.question === 'slow' ? reply.promise : { code: 0, header: { answer: '' } },
     );

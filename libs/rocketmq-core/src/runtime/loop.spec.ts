@@ -1,5 +1,4 @@
 import { FakeClock } from '../../testing/fake-clock.js';
-import { deferred } from '../base/index.js';
 import type { LogLevel } from './logger.js';
 import { Loop } from './loop.js';
 
@@ -35,7 +34,7 @@ describe('Loop', () => {
     let running = 0;
     let most = 0;
     let runs = 0;
-    const gates = [deferred<void>(), deferred<void>()];
+    const gates = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const { clock, loop } = setUp(async () => {
       running += 1;
       most = Math.max(most, running);
@@ -82,7 +81,7 @@ describe('Loop', () => {
   });
 
   it('waits for the current run when it stops, and starts none afterwards', async () => {
-    const gate = deferred<void>();
+    const gate = Promise.withResolvers<void>();
     let ended = false;
     const { loop } = setUp(async () => {
       await gate.promise;

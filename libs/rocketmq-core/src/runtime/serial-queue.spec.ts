@@ -1,10 +1,9 @@
-import { deferred } from '../base/index.js';
 import { SerialQueue } from './serial-queue.js';
 
 describe('SerialQueue', () => {
   it('runs one task at a time, first in first out, past failures', async () => {
     const queue = new SerialQueue();
-    const gate = deferred<void>();
+    const gate = Promise.withResolvers<void>();
     const seen: string[] = [];
     const first = queue.run(async () => {
       await gate.promise;

@@ -1,14 +1,13 @@
 import { EventEmitter } from 'node:events';
 import { FakeClock } from '../../testing/fake-clock.js';
-import { deferred } from '../base/index.js';
 import type { LogLevel } from '../runtime/index.js';
 import { runService, type Service } from './service-run.js';
 
 class FakeService implements Service {
   readonly calls: string[] = [];
-  readonly started = deferred<void>();
-  readonly stopped = deferred<void>();
-  readonly stopCalled = deferred<void>();
+  readonly started = Promise.withResolvers<void>();
+  readonly stopped = Promise.withResolvers<void>();
+  readonly stopCalled = Promise.withResolvers<void>();
   fail: (reason: string) => void = () => undefined;
 
   start(): Promise<void> {

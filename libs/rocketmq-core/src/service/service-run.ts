@@ -1,4 +1,4 @@
-import { deferred, messageOf } from '../base/index.js';
+import { messageOf } from '../base/index.js';
 import { sleep, type Clock, type Logger } from '../runtime/index.js';
 
 type StopSignal = 'SIGTERM' | 'SIGINT';
@@ -56,8 +56,8 @@ export async function runService(service: Service, options: ServiceRunOptions): 
 }
 
 class ServiceRun {
-  readonly cutOff = deferred<ServiceEnd>();
-  private readonly over = deferred<ServiceEnd>();
+  readonly cutOff = Promise.withResolvers<ServiceEnd>();
+  private readonly over = Promise.withResolvers<ServiceEnd>();
   private readonly stopping = new AbortController();
   private firstSignalAtMs: number | undefined;
   private failure: ServiceEnd | undefined;

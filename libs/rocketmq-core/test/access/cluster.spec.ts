@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UserFile } from '../../src/auth/index.js';
-import { deferred } from '../../src/base/index.js';
 import { Broker } from '../../src/broker/index.js';
 import { ClientInstance } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
@@ -78,7 +77,7 @@ describe('a cluster whose users log in', () => {
 
   it('sends the check of a transaction only to users of its topic, also when others have the same producer group', async () => {
     const asked: string[] = [];
-    const askedOften = deferred<void>();
+    const askedOften = Promise.withResolvers<void>();
     const producerOf = async (accessKey: string) => {
       const client = new ClientInstance({ namesrvAddr: nameServer.address, credentials: { accessKey, secretKey: passwordOf(accessKey) } });
       await client.start();
@@ -111,7 +110,7 @@ describe('a cluster whose users log in', () => {
     const producer = client.producer({ group: 'shop' });
     await producer.start();
     await producer.send({ topic: 'orders', body: 'another' });
-    const received = deferred<void>();
+    const received = Promise.withResolvers<void>();
     const options = {
       subscriptions: new Map([['orders', '*']]),
       consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',

@@ -1,4 +1,3 @@
-import { deferred } from '../../src/base/index.js';
 import { decodeKVTable, GetBrokerRuntimeInfo, ResponseCode } from '../../src/protocol/index.js';
 import { eventually } from '../../testing/eventually.js';
 import { NodeFileSystem, type FileHandle, type FileSystem } from '../../src/runtime/index.js';
@@ -6,7 +5,7 @@ import { BrokerFixture } from './broker-fixture.js';
 
 /** A disk on which writes in the background to the commit log, or its syncs, hang until they are let go. */
 class HangingFiles extends NodeFileSystem {
-  private gate = deferred<void>();
+  private gate = Promise.withResolvers<void>();
   hanging = false;
   syncsHang = false;
 
@@ -30,7 +29,7 @@ class HangingFiles extends NodeFileSystem {
     this.hanging = false;
     this.syncsHang = false;
     this.gate.resolve();
-    this.gate = deferred();
+    this.gate = Promise.withResolvers();
   }
 }
 

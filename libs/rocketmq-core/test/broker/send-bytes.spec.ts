@@ -162,7 +162,7 @@ describe.each(['JSON', 'ROCKETMQ'] as const)('with a %s header', (serialization)
         );
         for (const record of records) await expectFound(record);
       };
-      await fc.assert(fc.asyncProperty(sends, fc.array(message, { minLength: 1, maxLength: 3 }), check), { numRuns: runs(150) });
+      await fc.assert(fc.property(sends, fc.array(message, { minLength: 1, maxLength: 3 }), check), { numRuns: runs(150) });
     },
   );
 
@@ -185,7 +185,7 @@ describe.each(['JSON', 'ROCKETMQ'] as const)('with a %s header', (serialization)
     expect((await exchange(sendWith(`UNIQ_KEY\u0001U\u0002a\u0001${text}`))).code).toBe(ResponseCode.MESSAGE_ILLEGAL);
   });
 
-  it('the sends of a connection have the signatures of their fields', () => {
+  it('the sends of a connection have the signatures of their fields', async () => {
     const [memory, signer] = [new HeaderMemory(), new Signer()];
     const check = (send: Send) => {
       const request = requestOf(SendMessageV2, serialization, send);
@@ -193,6 +193,6 @@ describe.each(['JSON', 'ROCKETMQ'] as const)('with a %s header', (serialization)
       const { ext = new Map<string, string>() } = decodeFrame(bytesOf(request), defaultFrameLimits, memory);
       expect(signer.sign(ext, [send.message.body], 'secret')).toBe(signatureOf(request.ext, [send.message.body], 'secret'));
     };
-    fc.assert(fc.property(sends, check), { numRuns: runs(300) });
+    await fc.assert(fc.property(sends, check), { numRuns: runs(300) });
   });
 });

@@ -1,5 +1,4 @@
 import { readdirSync, writeFileSync } from 'node:fs';
-import { deferred } from '../../src/base/index.js';
 import { createBroker } from '../../src/broker/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { encodeFrame, type Frame, GetBrokerRuntimeInfo, RegisterBroker, UnregisterBroker } from '../../src/protocol/index.js';
@@ -43,7 +42,7 @@ async function clingingClient(port: number): Promise<ScriptedPeer> {
 
 /** Takes registrations and never answers a farewell. */
 async function silentNameServer(): Promise<{ readonly address: string; readonly farewell: Promise<void> }> {
-  const farewell = deferred<void>();
+  const farewell = Promise.withResolvers<void>();
   const registered = route(RegisterBroker, () => ({ code: 0 }), 'route');
   const unregistered = route(UnregisterBroker, () => (farewell.resolve(), new Promise<never>(() => undefined)), 'route');
   const server = new RemotingServer({ host, port: 0, routes: [registered, unregistered], clock, logger: silentLogger });

@@ -3,11 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { format } from 'node:util';
 import { jest } from '@jest/globals';
-import { deferred } from '../../src/base/index.js';
 import { Cluster } from './cluster.js';
 
 it('writes a dropped broadcast to stderr if the client has no logger', async () => {
-  const line = deferred<string>();
+  const line = Promise.withResolvers<string>();
   const error = jest.spyOn(console, 'error').mockImplementation((...args: unknown[]) => line.resolve(format(...args)));
   const localOffsetStoreDir = mkdtempSync(join(tmpdir(), 'offsets-'));
   const cluster = await Cluster.start();

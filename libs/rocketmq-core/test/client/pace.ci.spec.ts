@@ -1,4 +1,3 @@
-import { deferred } from '../../src/base/index.js';
 import type { ReceivedMessage } from '../../src/client/index.js';
 import { sleep, SystemClock } from '../../src/runtime/index.js';
 import { eventually } from '../../testing/eventually.js';
@@ -112,7 +111,7 @@ describe.each(['queue', 'message'] as const)('with loadBalancing %s', (loadBalan
 
   it('names a hung ordered call until it ends', async () => {
     await sendKey('a', 1);
-    const end = deferred<undefined>();
+    const end = Promise.withResolvers<undefined>();
     const onMessage = ({ messageId }: ReceivedMessage) => {
       calls.add(messageId);
       return end.promise;

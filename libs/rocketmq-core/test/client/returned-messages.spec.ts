@@ -1,7 +1,6 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { deferred } from '../../src/base/index.js';
 import type { ClientInstance, ConsumeResult, ReceivedMessage } from '../../src/client/index.js';
 import { printProperties, SendMessage } from '../../src/protocol/index.js';
 import { eventually } from '../../testing/eventually.js';
@@ -62,7 +61,7 @@ describe('a message that is returned to its broker', () => {
   });
 
   it('is not mistaken for the message that has taken its offset after the end of the log was lost', async () => {
-    const failure = deferred<ConsumeResult>();
+    const failure = Promise.withResolvers<ConsumeResult>();
     await send('orders', { UNIQ_KEY: 'order' });
     const consumer = await failOnce(failure.promise);
     await inbox.until(1);

@@ -2,7 +2,6 @@ import { jest } from '@jest/globals';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { deferred } from '../../src/base/index.js';
 import { ClientInstance, type Clock, type PushConsumerOptions, type Timer } from '../../src/client/index.js';
 import { NameServer } from '../../src/namesrv/index.js';
 import { SystemClock } from '../../src/runtime/index.js';
@@ -134,7 +133,7 @@ describe('shutdown', () => {
     const cluster = await Cluster.start();
     const client = await cluster.client();
     await client.admin().topics.createOrUpdate({ topic: 'T' });
-    const received = deferred<string>();
+    const received = Promise.withResolvers<string>();
     const options = { group: 'brief', messageModel: 'BROADCASTING', localOffsetStoreDir: local } as const;
     const first = pushing(client, options);
     await first.start();
@@ -267,7 +266,7 @@ describe('shutdown', () => {
     }
 
     it('waits for it and commits what it consumed', async () => {
-      const [begun, gate] = [deferred<void>(), deferred<void>()];
+      const [begun, gate] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
       const { consumer, committed } = await consume(() => {
         begun.resolve();
         return gate.promise;
@@ -283,7 +282,7 @@ describe('shutdown', () => {
     });
 
     it('waits no longer than its deadline, tells the listener, and commits nothing that was not consumed', async () => {
-      const begun = deferred<AbortSignal>();
+      const begun = Promise.withResolvers<AbortSignal>();
       const { consumer, committed } = await consume((_message, { signal }) => {
         begun.resolve(signal);
         return new Promise<never>(() => undefined);

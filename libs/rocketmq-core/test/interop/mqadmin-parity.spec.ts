@@ -104,30 +104,28 @@ const failedHeartbeat =
 
 /** Without what two runs of one cluster would print differently. */
 function normalised(printed: string, { cluster, client }: Side): string[] {
-  return (
-    printed
-      .replaceAll(failedHeartbeat, '')
-      .replaceAll(cluster.brokerAddress, '<broker>')
-      .replaceAll(cluster.nameServers, '<name servers>')
-      .replaceAll(client.clientId, '<client>')
-      .replaceAll(/127\.0\.0\.1:\d+/g, '<address>')
-      .replaceAll(/\d{4}-\d\d-\d\d[ #]\d\d:\d\d:\d\d([,:]\d{3})?/g, '<time>')
-      .replaceAll(/\b1[5-9]\d{11}\b/g, '<time>')
-      .replaceAll(/\b20\d{15}\b/g, '<time>')
-      .replaceAll(/\b\d+\.\d+\b/g, '<figure>')
-      .replaceAll(/\b[0-9A-F]{32}\b/g, '<id>')
-      // Its offsets in the topics of transactions appear when the broker looks there for the first time.
-      .replaceAll('CID_RMQ_SYS_TRANS', '')
-      .split('\n')
-      .map((line) => line.trim().replaceAll(/\s+/g, ' '))
-      // Where to read more, in the words of the server or of the client.
-      .filter((line) => line !== '' && !/ WARN |^log4j|^SLF4J|\/docs\/faq\//.test(line))
-      // Our broker answers 0 for a retry queue that is empty, so that the group may have committed it; Apache's knows no offset there.
-      .filter((line) => !/^%RETRY%\S+ broker-a 0 0 0 0 0 N\/A$/.test(line))
-      // For the same reason a client has an offset of every empty queue at once on ours, on Apache's only when its first pull has come back.
-      .map((line) => line.replace(/(?<= broker-a \d+ )-1$/, '0').replace('commitOffset=-1', 'commitOffset=0'))
-      .sort()
-  );
+  return printed
+    .replaceAll(failedHeartbeat, '')
+    .replaceAll(cluster.brokerAddress, '<broker>')
+    .replaceAll(cluster.nameServers, '<name servers>')
+    .replaceAll(client.clientId, '<client>')
+    .replaceAll(/127\.0\.0\.1:\d+/g, '<address>')
+    .replaceAll(/\d{4}-\d\d-\d\d[ #]\d\d:\d\d:\d\d([,:]\d{3})?/g, '<time>')
+    .replaceAll(/\b1[5-9]\d{11}\b/g, '<time>')
+    .replaceAll(/\b20\d{15}\b/g, '<time>')
+    .replaceAll(/\b\d+\.\d+\b/g, '<figure>')
+    .replaceAll(/\b[0-9A-F]{32}\b/g, '<id>')
+    // Its offsets in the topics of transactions appear when the broker looks there for the first time.
+    .replaceAll('CID_RMQ_SYS_TRANS', '')
+    .split('\n')
+    .map((line) => line.trim().replaceAll(/\s+/g, ' '))
+    // Where to read more, in the words of the server or of the client.
+    .filter((line) => line !== '' && !/ WARN |^log4j|^SLF4J|\/docs\/faq\//.test(line))
+    // Our broker answers 0 for a retry queue that is empty, so that the group may have committed it; Apache's knows no offset there.
+    .filter((line) => !/^%RETRY%\S+ broker-a 0 0 0 0 0 N\/A$/.test(line))
+    // For the same reason a client has an offset of every empty queue at once on ours, on Apache's only when its first pull has come back.
+    .map((line) => line.replace(/(?<= broker-a \d+ )-1$/, '0').replace('commitOffset=-1', 'commitOffset=0'))
+    .sort();
 }
 
 /** Limits that a Java broker has elsewhere, or not at all; see docs/reference/compat.md. */

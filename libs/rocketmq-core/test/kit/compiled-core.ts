@@ -71,7 +71,7 @@ async function compiledOnce(sources: readonly NamedText[], cacheFile: string): P
 async function compile([name, source]: NamedText): Promise<NamedText> {
   const { code } = await transform(source, {
     swcrc: false,
-    jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
+    jsc: { parser: { syntax: 'typescript' }, target: 'es2024' },
     module: name.endsWith('.cts') ? { type: 'commonjs', exportInteropAnnotation: true } : { type: 'es6' },
   });
   return [name.replace(/ts$/, 'js'), code];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seed, sizes } from './sizes.js';
 
 /** @param full the runs of a property at 100 percent @returns its runs at the present size */

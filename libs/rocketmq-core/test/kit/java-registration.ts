@@ -29,7 +29,7 @@ function ask(address: string, requestCode: number, tls?: ConnectionOptions): Pro
     const socket = tls === undefined ? connect(Number(port), host, begin) : connectByTls(Number(port), host, tls, begin);
     socket.on('error', reject);
     socket.on('close', () => reject(new Error(`${address} closed the connection`)));
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       received = Buffer.concat([received, chunk]);
       if (received.length < 8 || received.length < 4 + received.readInt32BE(0)) return;
       const bodyFrom = 8 + (received.readInt32BE(4) & 0xffffff);

@@ -1,4 +1,3 @@
-import { deferred } from '../../src/base/index.js';
 import type {
   ClientInstance,
   MessageQueue,
@@ -133,7 +132,7 @@ describe('ordered messages', () => {
   });
 
   it('hands a queue over after its running call: no overlap, nothing twice', async () => {
-    const end = deferred<void>();
+    const end = Promise.withResolvers<void>();
     const seen: string[] = [];
     const note = (who: string) => (message: ReceivedMessage) => void seen.push(`${who} ${bodyOf(message)}`);
     const first = await consume({
@@ -169,7 +168,7 @@ describe('ordered messages', () => {
   });
 
   it('drops a queue that the broker gave to another consumer, commits nothing of it, and takes it again', async () => {
-    const end = deferred<void>();
+    const end = Promise.withResolvers<void>();
     const begun: string[] = [];
     const { inbox, consumer } = await consume({
       persistConsumerOffsetIntervalMs: 60_000,

@@ -1,4 +1,3 @@
-import { deferred } from 'rocketmq-core/internal/base';
 import { waitAtMost } from 'rocketmq-core/internal/runtime';
 import { BrokerLink, type ClientIdentity, type LinkParts } from '../cluster/broker-link.js';
 import type { Call, Channel } from '../server/call.js';
@@ -40,7 +39,7 @@ export class Client {
   private heardAtMs = 0;
   private connectedAtMs = 0;
   private readonly running = new Roster<Call>();
-  private readonly idle = deferred<void>();
+  private readonly idle = Promise.withResolvers<void>();
 
   constructor(
     readonly identity: ClientIdentity,

@@ -1,5 +1,4 @@
 import type { Clock, Timer } from 'rocketmq-core/internal/runtime';
-import { deferred } from 'rocketmq-core/internal/base';
 import type { Call } from '../server/call.js';
 import type { Codec } from '../wire/codec.js';
 import type { Decoded, Encodable } from '../wire/schema.js';
@@ -56,7 +55,7 @@ export class Telemetry {
   async ask(commandOf: (nonce: string) => Encodable<'TelemetryCommand'>): Promise<Reply | undefined> {
     if (!this.isOpen) return undefined;
     const nonce = String(++this.questionCount);
-    const reply = deferred<Reply | undefined>();
+    const reply = Promise.withResolvers<Reply | undefined>();
     this.send(commandOf(nonce));
     this.questions.set(nonce, (value) => reply.resolve(value));
     const timer = this.clock.after(ANSWER_MS, () => reply.resolve(undefined), 'timeout');

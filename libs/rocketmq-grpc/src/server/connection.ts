@@ -1,7 +1,7 @@
 import { constants, type IncomingHttpHeaders, performServerHandshake, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Clock, Logger } from 'rocketmq-core/internal/runtime';
-import { deferred, KIB, messageOf, MIB } from 'rocketmq-core/internal/base';
+import { KIB, messageOf, MIB } from 'rocketmq-core/internal/base';
 import type { GatewayHost } from 'rocketmq-core/internal/broker';
 import { formatHost, type HostAddress } from 'rocketmq-core/internal/protocol';
 import { GrpcStatus } from '../wire/status.js';
@@ -41,7 +41,7 @@ export class Connection implements Channel {
   private pingAtMs: number;
   private isPinging = false;
   private resets = 0;
-  private unconfirmed: ReturnType<typeof deferred<boolean>> | undefined;
+  private unconfirmed: ReturnType<typeof Promise.withResolvers<boolean>> | undefined;
   private isConfirming = false;
 
   constructor(
@@ -83,7 +83,7 @@ export class Connection implements Channel {
   }
 
   confirmReceipt(): Promise<boolean> {
-    return this.isClosed ? Promise.resolve(false) : (this.unconfirmed ??= deferred<boolean>()).promise;
+    return this.isClosed ? Promise.resolve(false) : (this.unconfirmed ??= Promise.withResolvers<boolean>()).promise;
   }
 
   whenRoom(attempt: () => boolean): void {

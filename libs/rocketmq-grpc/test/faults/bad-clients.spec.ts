@@ -58,7 +58,7 @@ function headersOf(streamId: number): Buffer {
 /** After a GOAWAY for a protocol error, Node may leave the socket open and unread. Only the next PING of the gateway then closes it. */
 function dismissal(socket: Socket): Promise<unknown> {
   let bytes = Buffer.alloc(0);
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     bytes = Buffer.concat([bytes, chunk]);
     for (let at = 0; at + 9 <= bytes.length; at += 9 + bytes.readUIntBE(at, 3)) if (bytes[at + 3] === 7) socket.destroy();
   });

@@ -37,7 +37,7 @@ describe('reports', () => {
     expect(reportLines(rows, 19).slice(2)).toEqual(['', 'topic:    orders', 'maxOffset: 1200']);
   });
 
-  it('fit every width and lose no character', () => {
+  it('fit every width and lose no character', async () => {
     const cell = fc.string({ unit: fc.constantFrom('x', '单', '😀', 'e\u0301'), minLength: 1, maxLength: 90, size: 'max' });
     const characters = (texts: readonly string[]) => [...texts.join('').replaceAll(' ', '')].sort().join('');
     const property = fc.property(cell, cell, fc.integer({ min: 34, max: 120 }), (a, b, width) => {
@@ -45,7 +45,7 @@ describe('reports', () => {
       expect(lines.filter((line) => stringWidth(line) > width)).toEqual([]);
       expect(characters(lines.slice(1))).toBe(characters([a, b]));
     });
-    fc.assert(property, { numRuns: runs(40) });
+    await fc.assert(property, { numRuns: runs(40) });
   });
 
   it.each([0x00, 0x07, 0x0a, 0x0d, 0x1b, 0x7f, 0x9b, 0x2028, 0x202e, 0x2066])('escape character %d in names, values and JSON', (code) => {

@@ -119,10 +119,10 @@ export interface Sample {
   readonly focus?: RegExp;
 }
 
-export function correctPrograms(dialect: DatabaseDialect, { seed, count, focus }: Sample): CorrectStep[][] {
+export function correctPrograms(dialect: DatabaseDialect, { seed, count, focus }: Sample): Promise<CorrectStep[][]> {
   const correct = programs(dialect).filter((steps) => dialect !== 'mysql' || !steps.some(waitsForOwnGapLock));
   const chosen = correct.filter((steps) => focus?.test(textOf(steps)) ?? true);
-  return fc.sample(chosen, { seed, numRuns: count, unbiased: true });
+  return fc.sample<CorrectStep[]>(chosen, { seed, numRuns: count, plugins: [fc.unbiased()] });
 }
 
 /** What a request does beside the program: it draws a ticket under each lock that the program uses. */

@@ -76,7 +76,7 @@ export class Differential {
   async run(): Promise<string[]> {
     const { world, rival, effects } = this;
     await this.start();
-    const cases = correctPrograms(world.dialect, this.options).map((steps) => ({ steps, rounds: [] as Round[] }));
+    const cases = (await correctPrograms(world.dialect, this.options)).map((steps) => ({ steps, rounds: [] as Round[] }));
     for (const [at, { steps, rounds }] of cases.entries()) {
       // In MySQL, a listener keeps the strictest level that it has needed. Some programs get a new listener, and some change the level of an old one.
       if (world.dialect === 'mysql' && at > 0 && at % 2 === 0) await this.renewListener();

@@ -103,7 +103,12 @@ const optional = (...steps: Code[]) => caught(nested(...steps));
 const LEAVES = { write: write(), save: save(), read: sql('SELECT 1'), duplicate, fail };
 const BRANCHES = { optional, nested, nestedOnRoot, caught, all, notAwaited };
 
-function programs(depth: number): fc.Arbitrary<{ readonly text: string; readonly code: Code }> {
+interface Program {
+  readonly text: string;
+  readonly code: Code;
+}
+
+function programs(depth: number): fc.Arbitrary<Program> {
   const leaf = fc
     .constantFrom('write', 'write', 'write', 'save', 'read', 'duplicate', 'fail')
     .map((name) => ({ text: name, code: LEAVES[name] }));
@@ -115,4 +120,5 @@ function programs(depth: number): fc.Arbitrary<{ readonly text: string; readonly
   }));
 }
 
-export const nestedPrograms = (seed: number, count: number) => fc.sample(programs(4), { seed, numRuns: count, unbiased: true });
+export const nestedPrograms = (seed: number, count: number) =>
+  fc.sample<Program>(programs(4), { seed, numRuns: count, plugins: [fc.unbiased()] });

@@ -120,7 +120,7 @@ export function nestingContract(world: World, rival: () => Library, dialect: key
       async () => {
         let [commits, runs] = [0, 0];
         for (const seed of seedsOf(searches.nesting))
-          for (const { text, code } of nestedPrograms(seed, PROGRAMS)) {
+          for (const { text, code } of await nestedPrograms(seed, PROGRAMS)) {
             runs += 1;
             const { rows, expected, error } = await outcomeOf(a, code, b);
             expect({ text, error, rows }).toEqual({ text, error, rows: expected });

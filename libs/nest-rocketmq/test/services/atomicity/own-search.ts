@@ -104,7 +104,7 @@ export async function searchOwnTransactions(world: World, seed: number): Promise
   await world.execute('DELETE FROM writes');
   const service = await world.start();
   const ways = followedWays(world);
-  const cases = fc.sample(block(2), { seed, numRuns: PROGRAMS, unbiased: true }).map((body, at) => ({
+  const cases = (await fc.sample<Block>(block(2), { seed, numRuns: PROGRAMS, plugins: [fc.unbiased()] })).map((body, at) => ({
     body,
     begin: ways[at % ways.length] as Begin,
     program: new Program(world, service, String(at)),

@@ -52,8 +52,7 @@ function steps(depth: number, isAwaited: boolean): fc.Arbitrary<Step[]> {
 }
 
 /** Every program begins with a write, so that a committed attempt always has a row. */
-export function programsOf(seed: number, count: number): Program[] {
-  return fc
-    .sample(steps(3, true), { seed, numRuns: count, unbiased: true })
-    .map((body, at) => ({ entry: ENTRIES[at % ENTRIES.length] as Entry, steps: [{ kind: 'write', way: at }, ...body] }));
+export async function programsOf(seed: number, count: number): Promise<Program[]> {
+  const bodies = await fc.sample<Step[]>(steps(3, true), { seed, numRuns: count, plugins: [fc.unbiased()] });
+  return bodies.map((body, at) => ({ entry: ENTRIES[at % ENTRIES.length] as Entry, steps: [{ kind: 'write', way: at }, ...body] }));
 }

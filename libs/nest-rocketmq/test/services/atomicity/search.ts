@@ -43,7 +43,7 @@ const intercepting = (intercept: (next: CallHandler, at: number) => Observable<u
 };
 
 export class Search {
-  private readonly cases: Case[];
+  private cases: Case[] = [];
   /** The attempts that are neither stuck nor over. */
   private readonly running = new Set<Attempt>();
   private readonly deliveries = new WeakMap<RocketMQContext, Attempt[]>();
@@ -53,12 +53,12 @@ export class Search {
     private readonly world: World,
     private readonly rival: Library,
     private readonly options: { readonly seed: number; readonly count: number; readonly joinTransactions: boolean },
-  ) {
-    this.cases = programsOf(options.seed, options.count).map((program) => ({ ...program, attempts: [], stuck: signal(), isDone: false }));
-  }
+  ) {}
 
   /** @returns the violations */
   async run(): Promise<string[]> {
+    const programs = await programsOf(this.options.seed, this.options.count);
+    this.cases = programs.map((program) => ({ ...program, attempts: [], stuck: signal(), isDone: false }));
     const { world, cases } = this;
     await this.reset();
     const ended = ({ context, fate }: { context: RocketMQContext; fate: string }) => {

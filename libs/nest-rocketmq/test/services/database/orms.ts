@@ -39,7 +39,7 @@ export interface MikroOrmPackage {
   readonly EntitySchema: new (options: object) => object;
 }
 
-/** The folders of `tools/`. MikroORM 7 needs Node 22.17 or later. */
+/** The folders of `tools/`. */
 export type OrmFolder = 'orms' | 'mikro-orm-7';
 export const requireIn = async (folder: OrmFolder) => nodeRequire(join(await installed(folder), 'package.json'));
 

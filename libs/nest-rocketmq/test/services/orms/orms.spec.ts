@@ -34,7 +34,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-/** In a process, because these modules require the ES modules of Nest, which Jest cannot do on Node 20. */
+/** In a process, so that these modules load the ES modules of Nest with Node's own `require`. */
 function nestModule(world: World, name: string, tools: OrmFolder, url: () => string): void {
   it('starts with its Nest module without a warning, writes and sends once through duplicates and retries, and exits', async () => {
     const { testing, topic } = world;

@@ -1,4 +1,4 @@
-import { deferred, OperationFailed } from '../../base/index.js';
+import { OperationFailed } from '../../base/index.js';
 import {
   FIRST_TERM,
   MASTER_CLAIM,
@@ -61,7 +61,7 @@ export interface NameClaimOptions {
 export class NameClaim {
   private term = 0;
   private doubtedSinceMs: number | undefined;
-  private readonly firstAnswer = deferred<void>();
+  private readonly firstAnswer = Promise.withResolvers<void>();
   private reason: string | undefined;
 
   constructor(private readonly options: NameClaimOptions) {}

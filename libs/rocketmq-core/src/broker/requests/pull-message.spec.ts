@@ -1,4 +1,3 @@
-import { deferred } from '../../base/index.js';
 import { ResponseCode, type PullMessage } from '../../protocol/index.js';
 import type { Request } from '../../remoting/index.js';
 import { silentLogger } from '../../runtime/index.js';
@@ -25,7 +24,7 @@ const nothing: GetOutcome = {
 
 function setUp(peer = {}) {
   const offsets = new OffsetTable(() => 0);
-  const read = deferred<GetOutcome>();
+  const read = Promise.withResolvers<GetOutcome>();
   const store = {
     get: () => read.promise,
     minQueueOffset: () => 0,

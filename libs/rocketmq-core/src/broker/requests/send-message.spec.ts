@@ -1,5 +1,4 @@
 import { FakeClock } from '../../../testing/index.js';
-import { deferred, type Deferred } from '../../base/index.js';
 import { decodeRecallHandle, printProperties, ResponseCode, SendMessage, type Properties, type TopicConfig } from '../../protocol/index.js';
 import type { Reply, Request } from '../../remoting/index.js';
 import type { AppendRefusal, MessageDraft } from '../../store/index.js';
@@ -28,11 +27,11 @@ interface Given {
   /** What the store says of every message. */
   readonly refusal?: AppendRefusal;
   /** The attempts to save the topic, one after the other. */
-  readonly saves?: Deferred<void>[];
+  readonly saves?: PromiseWithResolvers<void>[];
 }
 
 function setUp({ place = (draft) => draft, appended = [], refusal, saves = [] }: Given = {}) {
-  const saved = deferred<void>();
+  const saved = Promise.withResolvers<void>();
   const answered: number[] = [];
   let known = false;
   let queueOffset = 0;
@@ -86,7 +85,7 @@ describe('sendMessage', () => {
   });
 
   it('stores nothing in a topic that could not be saved and says so, until a later attempt saves it', async () => {
-    const attempts = [deferred<void>(), deferred<void>(), deferred<void>()];
+    const attempts = [Promise.withResolvers<void>(), Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const appended: MessageDraft<Properties>[] = [];
     const { answered, send } = setUp({ appended, saves: [...attempts] });
     const refused = { code: ResponseCode.SYSTEM_ERROR, remark: expect.stringContaining('topic[New]') };

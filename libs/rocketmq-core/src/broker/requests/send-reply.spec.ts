@@ -1,5 +1,5 @@
 import { FakeClock } from '../../../testing/index.js';
-import { deferred, OperationFailed } from '../../base/index.js';
+import { OperationFailed } from '../../base/index.js';
 import { parseProperties, printProperties, type SendReplyMessage, type TopicConfig } from '../../protocol/index.js';
 import type { Request } from '../../remoting/index.js';
 import { silentLogger } from '../../runtime/index.js';
@@ -125,7 +125,7 @@ describe('sendReplyMessage', () => {
   });
 
   it('stores a reply in a topic that it creates only once the topic is saved', async () => {
-    const save = deferred<void>();
+    const save = Promise.withResolvers<void>();
     const { clock, pushed, drafts, reply } = setUp({ save: () => save.promise });
     const answer = reply(toAsker);
     await clock.settle();

@@ -1,10 +1,9 @@
-import { deferred, type Deferred } from '../../base/index.js';
 import { silentLogger, SystemClock, type FileText } from '../../runtime/index.js';
 import { TableSaver } from './table-saver.js';
 
 describe('TableSaver', () => {
   let state = '';
-  let saves: { text: FileText; done: Deferred<void> }[] = [];
+  let saves: { text: FileText; done: PromiseWithResolvers<void> }[] = [];
   const newSaver = () =>
     new TableSaver({
       name: 'table',
@@ -12,7 +11,7 @@ describe('TableSaver', () => {
       logger: silentLogger,
       file: {
         save: (text) => {
-          const done = deferred<void>();
+          const done = Promise.withResolvers<void>();
           saves.push({ text, done });
           return done.promise;
         },

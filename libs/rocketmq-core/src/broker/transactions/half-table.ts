@@ -1,5 +1,3 @@
-import { deferred, type Deferred } from '../../base/index.js';
-
 export type Verdict = 'commit' | 'rollback';
 /** `moved`: a newer copy replaces the half message, or it was given up. */
 export type HalfEnd = Verdict | 'moved';
@@ -16,7 +14,7 @@ export class HalfTable {
   private readonly ended = new Map<number, HalfEnd>();
   private readonly newer = new Map<number, number>();
   private doneOffset = 0;
-  private closing: Deferred<void> | undefined;
+  private closing: PromiseWithResolvers<void> | undefined;
 
   get isClosed(): boolean {
     return this.closing !== undefined;
@@ -45,7 +43,7 @@ export class HalfTable {
 
   /** Lets no further transaction begin to end. Resolves when none is ending. */
   close(): Promise<void> {
-    this.closing ??= deferred();
+    this.closing ??= Promise.withResolvers();
     if (this.ending.size === 0) this.closing.resolve();
     return this.closing.promise;
   }

@@ -2,13 +2,7 @@ import { compareText } from '../message-queues.js';
 
 /** Groups rows, sorted by their key. */
 export function groupedBy<T>(rows: readonly T[], keyOf: (row: T) => string): (readonly [key: string, rows: readonly [T, ...T[]]])[] {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const row of rows) {
-    const key = keyOf(row);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [row]);
-    else group.push(row);
-  }
+  const groups = Map.groupBy(rows, keyOf) as Map<string, [T, ...T[]]>;
   return [...groups].sort(([a], [b]) => compareText(a, b));
 }
 

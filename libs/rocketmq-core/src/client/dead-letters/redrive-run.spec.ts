@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
 import { FakeClock } from '../../../testing/index.js';
-import { deferred, OperationFailed } from '../../base/index.js';
+import { OperationFailed } from '../../base/index.js';
 import type { MessageExt } from '../../protocol/index.js';
 import type { QueuePage } from '../reading/queue-reader.js';
 import type { Payload } from '../producer/outgoing.js';
@@ -87,7 +87,7 @@ describe('a run of a redrive', () => {
   });
 
   it('keeps to its rate after a delay', async () => {
-    const scan = deferred<boolean>();
+    const scan = Promise.withResolvers<boolean>();
     const { run, clock, log } = await setUp([dead(0), dead(1), dead(2)], { ratePerSecond: 1, select: () => scan.promise });
     const done = run.run();
     await clock.advance(10_000);
@@ -138,9 +138,9 @@ describe('a run of a redrive', () => {
   async function withHeldSends(keys: readonly string[]) {
     const letters = keys.map((key, flag) => ({ ...dead(flag, { RETRY_TOPIC: 'T', __SHARDINGKEY: key }), flag }));
     const world = await setUp(letters, { to: 'topic' });
-    const sends = new Map<number, ReturnType<typeof deferred<Stored>>>();
+    const sends = new Map<number, ReturnType<typeof Promise.withResolvers<Stored>>>();
     const { sender } = (world.run as unknown as { parts: { sender: { send: (payload: Payload) => Promise<Stored> } } }).parts;
-    sender.send = ({ flag }) => sends.set(flag, deferred<Stored>()).get(flag)!.promise;
+    sender.send = ({ flag }) => sends.set(flag, Promise.withResolvers<Stored>()).get(flag)!.promise;
     const done = world.run.run();
     const begun = () => world.clock.advance(1).then(() => [...sends.keys()]);
     return { ...world, done, begun, answer: (flag: number) => sends.get(flag)?.resolve({} as Stored), sends };

@@ -1,4 +1,4 @@
-import { deferred, type Deferred, messageOf } from '../../base/index.js';
+import { messageOf } from '../../base/index.js';
 import { AUTO_CREATE_TOPIC, type TopicRouteData } from '../../protocol/index.js';
 import { type Clock, type Logger, Loop, type Timer } from '../../runtime/index.js';
 import type { RouteTable } from './route-table.js';
@@ -39,7 +39,7 @@ export class FailoverLoop {
   private readonly suspects = new Set<string>();
   /** By broker name: when the master was lost or replaced, monotonic. */
   private readonly failovers = new Map<string, number>();
-  private nextRound: Deferred<void> | undefined;
+  private nextRound: PromiseWithResolvers<void> | undefined;
   private soon: Timer | undefined;
   private doubt: { switchMs: number; lastMs: number } = { switchMs: 0, lastMs: -Infinity };
   private handoverMs = -Infinity;
@@ -103,7 +103,7 @@ export class FailoverLoop {
   async awaitsMaster(brokerName: string): Promise<boolean> {
     if (this.state !== 'running' || !this.parts.table.isReplicated(brokerName)) return false;
     this.suspect(brokerName);
-    await (this.nextRound ??= deferred()).promise;
+    await (this.nextRound ??= Promise.withResolvers()).promise;
     return this.isFailingOver(brokerName);
   }
 

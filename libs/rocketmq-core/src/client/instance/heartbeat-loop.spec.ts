@@ -1,5 +1,4 @@
 import { FakeClock } from '../../../testing/index.js';
-import { deferred } from '../../base/index.js';
 import { silentLogger } from '../../runtime/index.js';
 import { ReachabilityTable } from './reachability-table.js';
 import { HeartbeatLoop, type HeartbeatOptions } from './heartbeat-loop.js';
@@ -100,7 +99,7 @@ describe('HeartbeatLoop', () => {
   });
 
   it('sends one heartbeat for all calls that arrive while another heartbeat is under way', async () => {
-    const answer = deferred<void>();
+    const answer = Promise.withResolvers<void>();
     const beats: string[] = [];
     const send = (address: string) => {
       beats.push(address);
@@ -140,7 +139,7 @@ describe('HeartbeatLoop', () => {
 
   it('lets a silent broker hold up no other broker', async () => {
     const beats: string[] = [];
-    const silence = deferred<void>();
+    const silence = Promise.withResolvers<void>();
     const { clock, loop } = create({
       send: (address) => {
         beats.push(address);

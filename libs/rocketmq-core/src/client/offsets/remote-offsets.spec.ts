@@ -1,4 +1,4 @@
-import { deferred, OperationFailed } from '../../base/index.js';
+import { OperationFailed } from '../../base/index.js';
 import { FakeClock } from '../../../testing/index.js';
 import { silentLogger } from '../../runtime/index.js';
 import { RemoteOffsets } from './remote-offsets.js';
@@ -55,7 +55,7 @@ function create(options: Options = {}) {
 
 describe('RemoteOffsets', () => {
   it('stores the first offset of a topic alone, and does not delay another topic for it', async () => {
-    const answer = deferred<void>();
+    const answer = Promise.withResolvers<void>();
     const { offsets, reported } = create({ answering: answer.promise });
     const stores = [offsets.storeFirst(queue, 1), offsets.storeFirst(other, 2), offsets.storeFirst({ ...queue, topic: 'U' }, 3)];
     await new FakeClock().settle();
@@ -113,7 +113,7 @@ describe('RemoteOffsets', () => {
   });
 
   it('commits the other queues while one waits for a broker that is gone', async () => {
-    const connecting = deferred<void>();
+    const connecting = Promise.withResolvers<void>();
     const { offsets, reported } = create({ connecting: connecting.promise });
     offsets.set(queue, 5);
     offsets.set(other, 6);
@@ -126,7 +126,7 @@ describe('RemoteOffsets', () => {
   });
 
   it('says nothing of a queue that was given up while its broker was looked for, and of others the latest', async () => {
-    const refreshing = deferred<void>();
+    const refreshing = Promise.withResolvers<void>();
     const { offsets, reported } = create({ addressAfterRefresh: true, refreshing: refreshing.promise });
     offsets.set(queue, 5);
     offsets.set(other, 6);

@@ -1,18 +1,18 @@
 import { FakeClock } from '../../../testing/index.js';
-import { deferred, OperationFailed } from '../../base/index.js';
+import { OperationFailed } from '../../base/index.js';
 import { silentLogger } from '../../runtime/index.js';
 import { SequencedOffsets } from './sequenced-offsets.js';
 
 const queueOf = (queueId: number, brokerName = 'a') => ({ topic: 'T', brokerName, queueId });
 
 function create() {
-  const open: { text: string; response: ReturnType<typeof deferred<void>> }[] = [];
+  const open: { text: string; response: ReturnType<typeof Promise.withResolvers<void>> }[] = [];
   const offsets = new SequencedOffsets({
     group: 'G',
     calls: {
       consumerOffset: () => Promise.resolve(undefined),
       commitOffset: (_, { queue }, offset) => {
-        const response = deferred<void>();
+        const response = Promise.withResolvers<void>();
         open.push({ text: `${queue.brokerName}${queue.queueId}=${offset}`, response });
         return response.promise;
       },

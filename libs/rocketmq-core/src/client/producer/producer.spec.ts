@@ -1,5 +1,5 @@
 import { FakeClock } from '../../../testing/index.js';
-import { deferred, OperationFailed } from '../../base/index.js';
+import { OperationFailed } from '../../base/index.js';
 import { decodeBatchBody, parseProperties } from '../../protocol/index.js';
 import { type ProducerOptions, resolveProducerOptions } from '../config/producer-options.js';
 import { InvalidInput, SendFailed } from '../errors.js';
@@ -86,7 +86,7 @@ describe('Producer', () => {
   });
 
   it('makes callers wait when too much is under way, on their own time', async () => {
-    const gates = Array.from({ length: 12 }, () => deferred<Stored>());
+    const gates = Array.from({ length: 12 }, () => Promise.withResolvers<Stored>());
     const { clock, producer, sent } = create({ inFlightMax: 10 }, () => gates[sent.length - 1]!.promise);
     await producer.start();
     const sends = Array.from({ length: 11 }, () => producer.send(message));
@@ -109,7 +109,7 @@ describe('Producer', () => {
   });
 
   it('does not begin a send whose caller has given up waiting', async () => {
-    const gate = deferred<Stored>();
+    const gate = Promise.withResolvers<Stored>();
     const { producer, sent } = create({ inFlightMax: 10 }, () => gate.promise);
     await producer.start();
     const sends = Array.from({ length: 10 }, () => producer.send(message));
@@ -126,7 +126,7 @@ describe('Producer', () => {
   });
 
   it('waits for sends that are under way when it is shut down, but not for ever', async () => {
-    const gate = deferred<Stored>();
+    const gate = Promise.withResolvers<Stored>();
     const { clock, producer, events } = create({}, () => gate.promise);
     await producer.start();
     const send = producer.send(message);
@@ -201,7 +201,7 @@ describe('Producer', () => {
   });
 
   it('tells when there is room for another send', async () => {
-    const gate = deferred<Stored>();
+    const gate = Promise.withResolvers<Stored>();
     const { clock, producer } = create({ inFlightMax: 10 }, () => gate.promise);
     await expect(producer.whenWritable()).rejects.toMatchObject({ reason: 'closed' });
     await producer.start();

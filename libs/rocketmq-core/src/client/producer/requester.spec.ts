@@ -1,5 +1,5 @@
 import { FakeClock } from '../../../testing/index.js';
-import { deferred, OperationFailed } from '../../base/index.js';
+import { OperationFailed } from '../../base/index.js';
 import { isNoReply, SendFailed } from '../errors.js';
 import type { ReplyMessage } from '../message-types.js';
 import { ReplyTable } from './reply-table.js';
@@ -39,7 +39,7 @@ describe('Requester', () => {
 
   it('takes a reply that overtakes the acknowledgement of its request', async () => {
     const { clock, replies, ask } = create();
-    const acknowledged = deferred<void>();
+    const acknowledged = Promise.withResolvers<void>();
     let hasEnded: (() => boolean) | undefined;
     const send: RequestPlan['send'] = (_, __, hints) => {
       ({ hasEnded } = hints);

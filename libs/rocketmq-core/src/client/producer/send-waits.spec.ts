@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { answerOf, create, ended, firstQueue, lost, queuesOf, type Step, times, twoBrokers } from '../../../test/client/scripted-sender.js';
-import { deferred, OperationFailed } from '../../base/index.js';
+import { OperationFailed } from '../../base/index.js';
 import { ACCEPTS_CHECKS, ResponseCode } from '../../protocol/index.js';
 import { sleep } from '../../runtime/index.js';
 import type { ProducerOptions } from '../config/producer-options.js';
@@ -144,7 +144,7 @@ describe('the sends of a key after an outage', () => {
   });
 
   it('reach a new master only after those that its predecessor has left unanswered', async () => {
-    const cutOff = deferred<never>();
+    const cutOff = Promise.withResolvers<never>();
     let master = 'old:1';
     const table = { masterAddress: () => master, publishQueues: () => twoBrokers };
     const { sender, payload, limits, sent, clock } = create([cutOff.promise, cutOff.promise], {}, twoBrokers, { table });

@@ -1,4 +1,4 @@
-import { deferred, OperationFailed, type OperationReason } from '../../base/index.js';
+import { OperationFailed, type OperationReason } from '../../base/index.js';
 import { HANDOVER_REMARK, ResponseCode } from '../../protocol/index.js';
 import { type Clock, type Random, sleep, within } from '../../runtime/index.js';
 import type { ProducerSettings } from '../config/producer-options.js';
@@ -122,7 +122,7 @@ export class SendWaits {
     const { keyed, signal } = send;
     if (keyed === undefined) return true;
     if (!keyed.isOldest && !this.parks(send)) return false;
-    const turn = deferred<void>();
+    const turn = Promise.withResolvers<void>();
     const wake = () => turn.resolve();
     keyed.awaitTurn(wake);
     this.signals.add(signal, wake);

@@ -1,5 +1,4 @@
 import { FakeClock } from '../../../testing/index.js';
-import { deferred, type Deferred } from '../../base/index.js';
 import { silentLogger } from '../../runtime/index.js';
 import type { ReceivedMessage } from '../message-types.js';
 import type { TransactionListener, TransactionState } from '../transaction-types.js';
@@ -11,12 +10,12 @@ const messageOf = (listener?: string) =>
 
 function create(more: { readonly concurrencyMax?: number; readonly holdMax?: number; readonly names?: readonly string[] } = {}) {
   const { concurrencyMax = 2, holdMax = 1, names = ['default', 'other', 'broken'] } = more;
-  const asked: { readonly name: string; readonly outcome: Deferred<TransactionState> }[] = [];
+  const asked: { readonly name: string; readonly outcome: PromiseWithResolvers<TransactionState> }[] = [];
   const listenerOf = (name: string): TransactionListener => ({
     executeLocalTransaction: () => 'unknown',
     checkLocalTransaction: () => {
       if (name === 'broken') throw new Error('no database');
-      const outcome = deferred<TransactionState>();
+      const outcome = Promise.withResolvers<TransactionState>();
       asked.push({ name, outcome });
       return outcome.promise;
     },

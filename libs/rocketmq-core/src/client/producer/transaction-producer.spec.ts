@@ -1,6 +1,6 @@
 import { FakeClock } from '../../../testing/index.js';
 import { storedMessage, storedRecord } from '../../../testing/stored-message.js';
-import { deferred, type Deferred, OperationFailed } from '../../base/index.js';
+import { OperationFailed } from '../../base/index.js';
 import { type CheckTransactionState, EndTransaction, offsetMessageId, parseProperties, SysFlag } from '../../protocol/index.js';
 import type { Peer, Request } from '../../remoting/index.js';
 import { silentLogger } from '../../runtime/index.js';
@@ -27,7 +27,7 @@ function create(options: Partial<TransactionProducerOptions> = {}) {
     state: 'commit' as TransactionState | Promise<TransactionState>,
     sendError: undefined as Error | undefined,
     response: () => Promise.resolve(),
-    sending: undefined as Deferred<void> | undefined,
+    sending: undefined as PromiseWithResolvers<void> | undefined,
   };
   const listener: TransactionListener = {
     executeLocalTransaction: (sent, arg, { transactionId }) => {
@@ -214,7 +214,7 @@ describe('TransactionProducer', () => {
     await producer.start();
     const asked: string[] = [];
     const question = { transactionId: 'ID1', message: {} as never, answer: (state: string) => void asked.push(state) };
-    scripted.sending = deferred<void>();
+    scripted.sending = Promise.withResolvers<void>();
     const sent = producer.sendInTransaction(message, undefined);
     producer.takeCheck(question);
     await clock.settle();
@@ -226,7 +226,7 @@ describe('TransactionProducer', () => {
   it('waits for local transactions when it is shut down, but not for ever', async () => {
     const { producer, scripted, clock, ended } = create();
     await producer.start();
-    const state = deferred<TransactionState>();
+    const state = Promise.withResolvers<TransactionState>();
     scripted.state = state.promise;
     const sent = producer.sendInTransaction(message, undefined);
     await clock.settle();

@@ -1,4 +1,4 @@
-import { deferred, type Deferred, messageOf, RequestRejected } from '../../base/index.js';
+import { messageOf, RequestRejected } from '../../base/index.js';
 import { ResponseCode } from '../../protocol/index.js';
 import { type Clock, type Logger, Loop, SerialQueue } from '../../runtime/index.js';
 import type { DurableState } from '../raft/durable-state.js';
@@ -24,7 +24,7 @@ export class RaftLoop<T> {
   private saved: DurableState<T>;
   /** The last committed state, while this node leads. */
   private served: DurableState<T> | undefined;
-  private proposal: Deferred<boolean> | undefined;
+  private proposal: PromiseWithResolvers<boolean> | undefined;
   private leaderId: string | undefined;
   private diskError: string | undefined;
   private stopped = false;
@@ -94,7 +94,7 @@ export class RaftLoop<T> {
    */
   change(next: (value: T) => T | undefined): Promise<void> {
     return this.changes.run(async () => {
-      const proposal = deferred<boolean>();
+      const proposal = Promise.withResolvers<boolean>();
       await this.steps.run(async () => {
         const value = next(this.read());
         if (value === undefined || this.stopped) return proposal.resolve(value === undefined);

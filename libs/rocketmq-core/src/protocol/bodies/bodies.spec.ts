@@ -47,8 +47,8 @@ const bodies = [...allBodies, ...configFileBodies];
 describe.each(bodies.map((body) => [body.name, body] as const))('%s', (_name, body) => {
   const values = valuesOf(body.kind as BodyKind<unknown>);
 
-  it('is read back as it was written', () => {
-    fc.assert(
+  it('is read back as it was written', async () => {
+    await fc.assert(
       fc.property(values, fc.boolean(), fc.boolean(), (value, pretty, quotedKeys) => {
         expect(body.decode(body.encode(value, { pretty, quotedKeys }))).toEqual(value);
       }),
@@ -56,8 +56,8 @@ describe.each(bodies.map((body) => [body.name, body] as const))('%s', (_name, bo
     );
   });
 
-  it('is a typed error when damaged', () => {
-    fc.assert(
+  it('is a typed error when damaged', async () => {
+    await fc.assert(
       fc.property(values, fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 3 }), (value, at, noise) => {
         const bytes = body.encode(value);
         bytes.set(noise.subarray(0, bytes.length), at % Math.max(1, bytes.length - noise.length));

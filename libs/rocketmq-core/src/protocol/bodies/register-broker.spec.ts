@@ -90,12 +90,12 @@ describe('registration body', () => {
     expect(outcome(compress(out.int32(0).finish(), 'zlib'))).toBe('violation');
   });
 
-  it('refuses what is cut, garbled or too large', () => {
+  it('refuses what is cut, garbled or too large', async () => {
     const bytes = encodeCompressedRegisterBrokerBody(body);
     for (let size = 0; size < bytes.length; size += 7) expect(outcome(bytes.subarray(0, size))).toBe('violation');
     expect(outcome(bytes, 50)).toBe('violation');
     expect(outcome(compress(Buffer.alloc(200 << 20), 'zlib'))).toBe('violation');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (noise) => {
         expect(outcome(compress(Buffer.from(noise), 'zlib'))).toBe('violation');
       }),

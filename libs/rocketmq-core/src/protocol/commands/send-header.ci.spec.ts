@@ -31,8 +31,8 @@ const texts = fc.oneof(
 const names = fc.oneof(fc.constantFrom(...'abcdefghijklmn'), fc.constantFrom('lo', 'ns', 'nsd', 'topic', 'z', '`', 'é'));
 
 describe('a scanned send', () => {
-  it('says what its fields by name say, or is refused like them', () => {
-    fc.assert(
+  it('says what its fields by name say, or is refused like them', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(names, texts), { maxLength: 14 }), (pairs) => {
         const ext = new Map(pairs);
         expect(outcome(scanned(ext))).toEqual(outcome(ext));
@@ -41,13 +41,13 @@ describe('a scanned send', () => {
     );
   });
 
-  it('says the same on a connection that has brought headers like it', () => {
+  it('says the same on a connection that has brought headers like it', async () => {
     const values = fc.constantFrom('1', '7', 'x', '-', '10', 'ab', '\u0001', 'true', 'TRUE', 'fals', '1732222222222', '1732222222999');
     const sends = fc.record(
       { a: values, b: values, e: values, g: values, k: values, i: values, z: values, AccessKey: values, Signature: values },
       { requiredKeys: ['b', 'e', 'i'] },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(sends, { maxLength: 3 }), fc.array(sends, { maxLength: 12 }), (repeated, others) => {
         const memory = new HeaderMemory();
         for (const send of [...repeated, ...repeated, ...repeated, ...others]) {

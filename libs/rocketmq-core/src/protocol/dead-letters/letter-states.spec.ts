@@ -8,8 +8,8 @@ const marks = fc
   .map(([from, length, state, stateAt]) => ({ from, to: from + length, state, stateAt }));
 
 describe('the states of dead letters', () => {
-  it('equal a table with a row for each letter', () => {
-    fc.assert(
+  it('equal a table with a row for each letter', async () => {
+    await fc.assert(
       fc.property(fc.nat(END), fc.array(marks), (redriveOffset, added) => {
         const states = new LetterStates(redriveOffset);
         const table = Array.from({ length: END }, (_, at): Partial<ReturnType<LetterStates['statusAt']>> => ({

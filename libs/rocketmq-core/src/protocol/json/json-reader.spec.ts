@@ -92,8 +92,8 @@ describe('readJson', () => {
     expect(outcome('{'.repeat(1_000_000))).toBe('violation');
   });
 
-  it('agrees with JSON.parse on every JSON text', () => {
-    fc.assert(
+  it('agrees with JSON.parse on every JSON text', async () => {
+    await fc.assert(
       fc.property(fc.json(), (text) => {
         const read = (value: unknown): Plain => {
           if (Array.isArray(value)) return value.map(read);
@@ -112,7 +112,7 @@ describe('readJson', () => {
     );
   });
 
-  it('reads back whatever the writer wrote', () => {
+  it('reads back whatever the writer wrote', async () => {
     const key = fc.oneof(fc.string({ unit: 'grapheme' }), fc.maxSafeInteger()) as fc.Arbitrary<JsonKey>;
     const { value } = fc.letrec<{ value: JsonValue; object: JsonObject }>((tie) => ({
       value: fc.oneof(
@@ -130,14 +130,14 @@ describe('readJson', () => {
         .array(fc.tuple(fc.oneof(key, tie('object')), tie('value')), { maxLength: 3 })
         .map((entries) => new JsonObject(new Map(entries))),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(value, fc.boolean(), (written, pretty) => {
         expect(plain(readJson(writeJson(written, { pretty })))).toEqual(plain(written));
       }),
     );
   });
 
-  it('ends with a value or a typed error for any text', () => {
+  it('ends with a value or a typed error for any text', async () => {
     const pieces = fc.constantFrom(
       '{',
       '}',
@@ -163,13 +163,13 @@ describe('readJson', () => {
       '$ref',
       '中',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pieces, { maxLength: 30 }), (parts) => {
         expect(outcome(parts.join(''))).toBeDefined();
       }),
       { numRuns: runs(3000) },
     );
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => void outcome(Buffer.from(bytes))));
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => void outcome(Buffer.from(bytes))));
   });
 
   it('takes a table of many keys and a long text', () => {

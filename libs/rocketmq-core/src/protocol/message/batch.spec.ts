@@ -26,8 +26,8 @@ describe('batch body', () => {
     expect(body.toString('hex')).toBe('0000001c00000000000000000000000500000002686900046101620' + '2');
   });
 
-  it('gives back what was written', () => {
-    fc.assert(
+  it('gives back what was written', async () => {
+    await fc.assert(
       fc.property(items, (value) => {
         const body = encodeBatchBody(value);
         expect(body.length).toBe(value.reduce((size, item) => size + batchItemSize(item), 0));
@@ -36,7 +36,7 @@ describe('batch body', () => {
     );
   });
 
-  it('refuses wrong lengths and nothing else happens', () => {
+  it('refuses wrong lengths and nothing else happens', async () => {
     const body = encodeBatchBody([{ flag: 0, body: Buffer.from('hello'), properties: 'a\u0001b\u0002' }]);
     for (let size = 1; size < body.length; size++) expect(outcome(body.subarray(0, size))).toBe('violation');
     for (const [at, value] of [
@@ -54,7 +54,7 @@ describe('batch body', () => {
     const negative = Buffer.from(body);
     negative.writeInt16BE(-1, 25);
     expect(outcome(negative)).toBe('violation');
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => void outcome(Buffer.from(bytes))));
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => void outcome(Buffer.from(bytes))));
   });
 
   it('counts the items', () => {

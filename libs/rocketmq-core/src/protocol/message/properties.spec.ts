@@ -35,8 +35,8 @@ describe('property text', () => {
     ).toBe(`TAGS${nv}A${end}中${nv}文${end}`);
   });
 
-  it('finds single properties where the whole parse finds them', () => {
-    fc.assert(
+  it('finds single properties where the whole parse finds them', async () => {
+    await fc.assert(
       fc.property(anyText, fc.constantFrom('a', 'b', 'ab', 'aba'), (text, name) => {
         expect(propertyOf(text, name)).toBe(parseProperties(text).get(name));
       }),
@@ -44,21 +44,21 @@ describe('property text', () => {
     );
   });
 
-  it('reads back what it printed', () => {
+  it('reads back what it printed', async () => {
     const part = fc.string({ minLength: 1 }).filter((text) => propertyProblem(text, text) === undefined);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(part, part)), (pairs) => {
         expect(parseProperties(printProperties(new Map(pairs)))).toEqual(new Map(pairs));
       }),
     );
   });
 
-  it('appends and removes without touching the other pairs', () => {
+  it('appends and removes without touching the other pairs', async () => {
     expect(appendProperty('', 'a', '1')).toBe(`a${nv}1${end}`);
     expect(appendProperty(`b${nv}2`, 'a', '1')).toBe(`b${nv}2${end}a${nv}1${end}`);
     expect(removeProperty(`b${nv}2${end}a${nv}1${end}`, 'a')).toBe(`b${nv}2${end}`);
     expect(removeProperty(`xa${nv}2${end}`, 'a')).toBe(`xa${nv}2${end}`);
-    fc.assert(
+    await fc.assert(
       fc.property(anyText, (text) => {
         const expected = parseProperties(text);
         expected.delete('a');

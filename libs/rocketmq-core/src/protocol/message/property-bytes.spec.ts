@@ -16,7 +16,7 @@ describe('PropertyReader', () => {
     ['bytes', (one: string) => `"${one}"`, false],
     ['JSON', (one: string) => JSON.stringify(one), true],
     ['JSON in ASCII', (one: string) => inAscii(JSON.stringify(one)), true],
-  ])('finds in %s what parseProperties finds, and keeps it while later texts fill the slabs', (_, quote, isEscaped) => {
+  ])('finds in %s what parseProperties finds, and keeps it while later texts fill the slabs', async (_, quote, isEscaped) => {
     const reader = new PropertyReader(PropertyBytes.of('s\u0001x\u0002'), 200);
     const read = (one: string) => {
       const bytes = Buffer.from(quote(one));
@@ -24,7 +24,7 @@ describe('PropertyReader', () => {
       bytes.fill(0);
       return { one, found };
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(text, { maxLength: 4 }), (texts) => {
         for (const { one, found } of texts.map(read)) {
           const parsed = parseProperties(one);

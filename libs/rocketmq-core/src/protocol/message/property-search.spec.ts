@@ -9,9 +9,9 @@ const pieces = [...texts.map((text) => Buffer.from(text)), Buffer.from([0xe8, 0x
 const anyBytes = (maxLength: number) => fc.array(fc.constantFrom(...pieces), { maxLength }).map((some) => Buffer.concat(some));
 
 describe('PropertySearch', () => {
-  it('finds the value that parsing the decoded text gives, whatever surrounds the text', () => {
+  it('finds the value that parsing the decoded text gives, whatever surrounds the text', async () => {
     const searches = names.map((name) => new PropertySearch(name));
-    fc.assert(
+    await fc.assert(
       fc.property(anyBytes(2), anyBytes(20), anyBytes(2), (before, text, after) => {
         const bytes = Buffer.concat([before, text, after]);
         const properties = parseProperties(text.toString());

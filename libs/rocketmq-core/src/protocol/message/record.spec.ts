@@ -104,8 +104,8 @@ describe('record', () => {
     expect(decodeRecord(encoded({ topic: '中'.repeat(43) })).topic).toBe('中'.repeat(43));
   });
 
-  it('gives back what was written, wherever it is in the buffer', () => {
-    fc.assert(
+  it('gives back what was written, wherever it is in the buffer', async () => {
+    await fc.assert(
       fc.property(contents, places, fc.nat(16), (value, where, at) => {
         const size = recordSize(value, where.appendPropertyCrc);
         const buffer = Buffer.alloc(at + size + 3, 0xee);
@@ -143,9 +143,9 @@ describe('record', () => {
     }
   });
 
-  it('says something about any bytes, mutated records above all', () => {
+  it('says something about any bytes, mutated records above all', async () => {
     const mutation = fc.tuple(contents, places, fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 6 }), fc.nat());
-    fc.assert(
+    await fc.assert(
       fc.property(mutation, ([value, where, changes, cut]) => {
         const bytes = Buffer.alloc(recordSize(value, where.appendPropertyCrc));
         encodeRecord(bytes, 0, value, where);
@@ -154,7 +154,7 @@ describe('record', () => {
         expect(['record', 'blank', 'end', 'partial', 'damaged']).toContain(inspection.kind);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expect(inspectRecord(Buffer.from(bytes), 0).kind).not.toBe('record');
       }),
@@ -277,8 +277,8 @@ describe('record', () => {
     expect(refusal(Buffer.alloc(0))).toBeUndefined();
   });
 
-  it('reads the same message in place as it decodes, and the same parts every time', () => {
-    fc.assert(
+  it('reads the same message in place as it decodes, and the same parts every time', async () => {
+    await fc.assert(
       fc.property(contents, places, contents, (first, where, second) => {
         const records = [first, second].map((value) => {
           const bytes = Buffer.alloc(recordSize(value, where.appendPropertyCrc));
@@ -295,8 +295,8 @@ describe('record', () => {
     );
   });
 
-  it('gives each record of an answer its topic, hosts and id, whether or not they repeat those before', () => {
-    fc.assert(
+  it('gives each record of an answer its topic, hosts and id, whether or not they repeat those before', async () => {
+    await fc.assert(
       fc.property(fc.tuple(contents, places), fc.tuple(contents, places), (one, other) => {
         const [content, where] = one;
         const otherPort = [{ ...content, bornHost: { ...content.bornHost, port: content.bornHost.port ^ 1 } }, where] as const;

@@ -4,9 +4,9 @@ import { offsetMessageId } from './message-id.js';
 import { offsetIdsSize, writeOffsetIds } from './send-answer-header.js';
 
 describe('writeOffsetIds', () => {
-  it.each([4, 16])('makes the ids of a host with an address of %d bytes', (size) => {
+  it.each([4, 16])('makes the ids of a host with an address of %d bytes', async (size) => {
     const host = { ip: Buffer.alloc(size, 0xa1), port: 10911 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(fc.nat(), fc.maxSafeNat()), { minLength: 1 }), (offsets) => {
         const target = Buffer.alloc(1 + offsetIdsSize(host, offsets.length));
         expect(writeOffsetIds(target, 2, host, offsets)).toBe(NO_ROOM);

@@ -17,7 +17,7 @@ declare const __non_webpack_require__: NodeJS.Require;
 /** In a bundle of webpack or Rspack, `require.resolve` returns a module id instead of a path. */
 const nodeRequire = typeof __webpack_require__ === 'function' ? __non_webpack_require__ : require;
 
-// The package exports ES modules, which Jest on Node 20 cannot load with `require`, and its public `decompress` has no size limit. So this file,
+// The package exports ES modules, which Jest by default cannot load with `require`, and its public `decompress` has no size limit. So this file,
 // which is CommonJS in both builds, loads the native binding of the package directly, as the package itself does.
 const manifest = nodeRequire.resolve('@cloudpss/zstd/package.json');
 const load = nodeRequire(nodeRequire.resolve('node-gyp-build', { paths: [manifest] })) as (folder: string) => ZstdBinding;

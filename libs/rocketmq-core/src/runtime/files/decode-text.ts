@@ -11,7 +11,7 @@ const DECLARATION_SIZE_MAX = 200;
  */
 export function decodeText(bytes: Uint8Array): string {
   const label = DECLARATION.exec(String.fromCharCode(...bytes.subarray(0, DECLARATION_SIZE_MAX)))?.[1];
-  // The library is an ES module, which Jest on Node 20 cannot load with `require`. Files in UTF-8, such as certificates, must work there too.
+  // The library is an ES module, which Jest by default cannot load with `require`. Files in UTF-8, such as certificates, must work there too.
   if (label === undefined && isUtf8(bytes)) return new TextDecoder().decode(bytes);
   const standard = encodingStandard();
   if (label !== undefined && standard.normalizeEncoding(label) === null)

@@ -50,9 +50,9 @@ describe('LogTail', () => {
     expect(read(tail, 20, 30)).toEqual(logBytes(20, 30));
   });
 
-  it('is the end of any log', () => {
+  it('is the end of any log', async () => {
     const appends = fc.array(fc.record({ size: fc.integer({ min: 1, max: 350_000 }), gap: fc.constantFrom(0, 0, 0, 7) }), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(appends, fc.nat(MIB), fc.nat(3000), (all, back, size) => {
         const tail = new LogTail();
         let [start, end] = [0, 0];

@@ -26,11 +26,11 @@ describe('the keys of a record', () => {
     expect(hashesOf('orders', '')).toEqual([]);
   });
 
-  it('are found as the properties are read, whatever else is there', () => {
+  it('are found as the properties are read, whatever else is there', async () => {
     const name = fc.constantFrom('UNIQ_KEY', 'KEYS', 'TAGS', 'K', 'KEYSX', 'TAG', 'UNIQ', 'other');
     const value = fc.string({ unit: fc.constantFrom('a', 'b', ' ', '标'), maxLength: 6 });
     const hasher = new KeyHasher();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom('orders', 'payments'), fc.array(fc.tuple(name, value), { maxLength: 6 }), (topic, items) => {
         const properties = text(items);
         const id = propertyOf(properties, 'UNIQ_KEY');
@@ -47,7 +47,7 @@ describe('the keys of a record', () => {
     );
   });
 
-  it('have a hash that is never negative', () => {
-    fc.assert(fc.property(fc.string(), fc.string(), (topic, key) => expect(indexHash(topic, key, 'key')).toBeGreaterThanOrEqual(0)));
+  it('have a hash that is never negative', async () => {
+    await fc.assert(fc.property(fc.string(), fc.string(), (topic, key) => expect(indexHash(topic, key, 'key')).toBeGreaterThanOrEqual(0)));
   });
 });

@@ -19,8 +19,8 @@ describe('SlotTable', () => {
     expect(runSizesAfterChanging([3, 40, 200])).toEqual([1, 1, 1]);
   });
 
-  it('yields every change, and only once', () => {
-    fc.assert(
+  it('yields every change, and only once', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(SIZE / INDEX_SLOT_SIZE - 1), { maxLength: 60, size: 'max' }), (slots) => {
         const [memory, file] = [Buffer.alloc(SIZE, 1), Buffer.alloc(SIZE, 1)];
         const table = new SlotTable(memory);

@@ -93,11 +93,11 @@ describe('PropertyScan', () => {
     expect(scan(log, (n) => n % 10 === 9)).toMatchObject({ examined: 40, invalidEntries: [{ index: 20 }] });
   });
 
-  it('answers with the first matches within the limits, and continues after them, whatever the size of its rounds', () => {
+  it('answers with the first matches within the limits, and continues after them, whatever the size of its rounds', async () => {
     const log = logOf(300, 2000);
     const sizeOf = (n: number) => recordSize(content(n, 2000));
     const wanted = fc.uniqueArray(fc.nat(299), { maxLength: 60 }).map((numbers) => numbers.toSorted((a, b) => a - b));
-    fc.assert(
+    await fc.assert(
       fc.property(wanted, fc.integer({ min: 1, max: 32 }), fc.integer({ min: 100, max: 80_000 }), (numbers, maxMessages, sizeMax) => {
         const rules = { ...log.rules, recent: { count: 32, size: 1e6 }, maxMessages, sizeMax };
         const expected: number[] = [];

@@ -1,6 +1,6 @@
 import { FakeClock } from '../../../../testing/index.js';
 import { storedRecord } from '../../../../testing/stored-message.js';
-import { deferred, OperationFailed } from '../../../base/index.js';
+import { OperationFailed } from '../../../base/index.js';
 import { ResponseCode } from '../../../protocol/index.js';
 import { silentLogger } from '../../../runtime/index.js';
 import { resolveLitePullOptions, type LitePullConsumerOptions } from '../../config/lite-pull-options.js';
@@ -139,7 +139,7 @@ describe('LitePullLoop', () => {
 
   it('discards what was pulled for an outdated offset', async () => {
     const { clock, assigned, steps, pulls, loop, arrivals } = create();
-    const late = deferred<PullAnswer>();
+    const late = Promise.withResolvers<PullAnswer>();
     steps.push(late.promise);
     loop.start();
     await clock.settle();

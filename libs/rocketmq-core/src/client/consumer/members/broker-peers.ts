@@ -1,4 +1,4 @@
-import { deferred, type Deferred, messageOf } from '../../../base/index.js';
+import { messageOf } from '../../../base/index.js';
 import { MASTER_ID } from '../../../protocol/index.js';
 import { Loop, type Timer } from '../../../runtime/index.js';
 import { unknownBroker } from '../../errors.js';
@@ -69,7 +69,7 @@ export class BrokerPeers implements GroupView {
   private areOthersSurveyed = false;
   private notifications = 0;
   private failures = 0;
-  private readonly waits = new Map<Condition, Deferred<void>>();
+  private readonly waits = new Map<Condition, PromiseWithResolvers<void>>();
   private retry: Timer | undefined;
   private readonly loop: Loop;
 
@@ -269,13 +269,13 @@ export class BrokerPeers implements GroupView {
 
   private when(condition: Condition): Promise<void> | undefined {
     if (this[condition] || this.isStopped) return undefined;
-    const waiting = this.waits.get(condition) ?? deferred<void>();
+    const waiting = this.waits.get(condition) ?? Promise.withResolvers<void>();
     this.waits.set(condition, waiting);
     if (!this.isAsking && this.parts.clock.monotonic() >= this.settledAtMs) this.loop.kick();
     return waiting.promise;
   }
 
-  private takeWaits(isOver: (condition: Condition) => boolean = () => true): Deferred<void>[] {
+  private takeWaits(isOver: (condition: Condition) => boolean = () => true): PromiseWithResolvers<void>[] {
     const ended = [...this.waits].filter(([condition]) => isOver(condition));
     for (const [condition] of ended) this.waits.delete(condition);
     return ended.map(([, waiting]) => waiting);

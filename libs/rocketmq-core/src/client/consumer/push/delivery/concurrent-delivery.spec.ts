@@ -1,7 +1,6 @@
 import { jest } from '@jest/globals';
 import { FakeClock } from '../../../../../testing/index.js';
 import { storedMessage, type StoredMessageOptions } from '../../../../../testing/stored-message.js';
-import { deferred, type Deferred } from '../../../../base/index.js';
 import { silentLogger } from '../../../../runtime/index.js';
 import type { ConsumeContext, ListenerResult, ReceivedMessage } from '../../../message-types.js';
 import { ConsumeFigures } from './consume-figures.js';
@@ -16,7 +15,7 @@ interface Call {
   readonly bodies: string[];
   readonly messages: readonly ReadonlyArray<ReceivedMessage>[number][];
   readonly context: ConsumeContext;
-  readonly end: Deferred<ListenerResult>;
+  readonly end: PromiseWithResolvers<ListenerResult>;
 }
 
 function create(
@@ -38,7 +37,7 @@ function create(
     shares: options.shares ?? new DeliveryShares([{ concurrency, batchSizeMax, batchWaitMs: 0 }]),
     consumeTimeoutMs: 900_000,
     listener: (messages, context) => {
-      const end = deferred<ListenerResult>();
+      const end = Promise.withResolvers<ListenerResult>();
       calls.push({ bodies: messages.map((message) => message.body.toString()), messages, context, end });
       return options.answer === undefined ? end.promise : options.answer();
     },
@@ -120,7 +119,7 @@ describe('ConcurrentDelivery', () => {
   });
 
   it('passes a failed message only when a broker has taken it back', async () => {
-    const confirmation = deferred<boolean>();
+    const confirmation = Promise.withResolvers<boolean>();
     const { clock, calls, delivery, queueOf, handedBack } = create({ handBack: () => confirmation.promise });
     const { processQueue, cached } = queueOf(0, 1);
     delivery.submit(processQueue, cached);
@@ -213,7 +212,7 @@ describe('ConcurrentDelivery', () => {
   });
 
   it('hands the failed messages of a batch back together, each as the listener wants it', async () => {
-    const confirmation = deferred<boolean>();
+    const confirmation = Promise.withResolvers<boolean>();
     const { clock, calls, delivery, queueOf, handedBack } = create({ batchSizeMax: 3, handBack: () => confirmation.promise });
     const { processQueue, cached } = queueOf(0, 3);
     delivery.submit(processQueue, cached);

@@ -1,7 +1,6 @@
 import { jest } from '@jest/globals';
 import { FakeClock } from '../../../../../testing/index.js';
 import { storedMessage, type StoredMessageOptions } from '../../../../../testing/stored-message.js';
-import { deferred, type Deferred } from '../../../../base/index.js';
 import { silentLogger } from '../../../../runtime/index.js';
 import type { BatchResult, ConsumeContext, ReceivedMessage } from '../../../message-types.js';
 import { ProblemTable } from '../../../problems/problem-table.js';
@@ -17,7 +16,7 @@ interface Call {
   readonly bodies: string;
   readonly messages: readonly ReceivedMessage[];
   readonly context: ConsumeContext;
-  readonly end: Deferred<BatchResult>;
+  readonly end: PromiseWithResolvers<BatchResult>;
 }
 
 const terms = { concurrency: 20, batchSizeMax: 1, batchWaitMs: 0 };
@@ -38,7 +37,7 @@ function create({ share, ...options }: Partial<OrderlyDeliveryParts> & { readonl
     maxReconsumeTimes: 16,
     consumeContinuouslyMs: 60_000,
     listener: (messages, context) => {
-      const end = deferred<BatchResult>();
+      const end = Promise.withResolvers<BatchResult>();
       calls.push({ bodies: messages.map(({ body }) => body.toString()).join(','), messages, context, end });
       return end.promise;
     },

@@ -1,5 +1,4 @@
 import { FakeClock } from '../../../../../testing/index.js';
-import { deferred } from '../../../../base/index.js';
 import { ReadingCache } from './reading-cache.js';
 
 describe('ReadingCache', () => {
@@ -7,7 +6,7 @@ describe('ReadingCache', () => {
     const clock = new FakeClock();
     const cache = new ReadingCache<string>(clock, 1000);
     const again = () => cache.get('broker-a', () => Promise.resolve('second'));
-    const response = deferred<string>();
+    const response = Promise.withResolvers<string>();
     const first = cache.get('broker-a', () => response.promise);
     await clock.advance(5000);
     const concurrent = again();

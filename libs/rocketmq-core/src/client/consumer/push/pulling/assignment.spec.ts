@@ -1,4 +1,4 @@
-import { deferred, OperationFailed } from '../../../../base/index.js';
+import { OperationFailed } from '../../../../base/index.js';
 import { FakeClock } from '../../../../../testing/index.js';
 import { storedMessage } from '../../../../../testing/stored-message.js';
 import type { MessageQueue } from '../../../../protocol/index.js';
@@ -172,7 +172,7 @@ describe('Assignment under lock', () => {
 
   it('hands a queue over when its last call has ended: commit, then unlock', async () => {
     const { assignment, events, pulls, quiet, ids } = create({ underLock: true });
-    const call = deferred<void>();
+    const call = Promise.withResolvers<void>();
     quiet.until = call.promise;
     await assignment.apply('T', [queue(1)]);
     events.length = 0;
@@ -189,7 +189,7 @@ describe('Assignment under lock', () => {
 
   it('does not take a queue that it is still handing over', async () => {
     const { assignment, events, quiet } = create({ underLock: true });
-    const call = deferred<void>();
+    const call = Promise.withResolvers<void>();
     quiet.until = call.promise;
     await assignment.apply('T', [queue(0)]);
     await assignment.apply('T', []);
@@ -217,7 +217,7 @@ describe('Assignment under lock', () => {
 
   it('drops a queue whose lock is lost while it is handed over', async () => {
     const { assignment, events, pulls, quiet } = create({ underLock: true });
-    const call = deferred<void>();
+    const call = Promise.withResolvers<void>();
     quiet.until = call.promise;
     await assignment.apply('T', [queue(0)]);
     await assignment.apply('T', []);
@@ -242,7 +242,7 @@ describe('Assignment under lock', () => {
 
   it('waits for what it hands over, and unlocks the rest when it closes', async () => {
     const { assignment, events, quiet } = create({ underLock: true });
-    const call = deferred<void>();
+    const call = Promise.withResolvers<void>();
     quiet.until = call.promise;
     await assignment.apply('T', [queue(0), queue(1)]);
     await assignment.apply('T', [queue(1)]);
