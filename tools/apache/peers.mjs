@@ -22,6 +22,8 @@ const peers = {
   shop: ['spring-boot-starter-2.3.6'],
   scrape: ['tools-4.9.8'],
 };
+/** The starter brings Spring 5.3, which scans class files itself and cannot read those of Java 25. */
+const compilerOptions = { shop: ['--release', '17'] };
 
 const filesIn = (folder) => readdirSync(folder).map((name) => join(folder, name));
 
@@ -42,7 +44,8 @@ function compilation(program, artifact, folder) {
   // A file for the class path, which is too long for the command lines of some systems.
   const classPath = join(folder, 'class-path');
   writeFileSync(classPath, `-cp ${JSON.stringify(filesIn(join(cache, artifact, 'lib')).join(delimiter))}`);
-  return ['-proc:none', '-encoding', 'UTF-8', '-d', folder, `@${classPath}`, ...sourcesFor(program, artifact, folder)].join('\n');
+  const options = ['-proc:none', '-encoding', 'UTF-8', ...(compilerOptions[program] ?? [])];
+  return [...options, '-d', folder, `@${classPath}`, ...sourcesFor(program, artifact, folder)].join('\n');
 }
 
 /**
@@ -51,7 +54,7 @@ function compilation(program, artifact, folder) {
  * @throws Error with the output of Maven or of the compiler
  */
 export default function compiledPeers() {
-  const digest = createHash('sha1').update(JSON.stringify(peers));
+  const digest = createHash('sha1').update(JSON.stringify([peers, compilerOptions]));
   for (const program of Object.keys(peers)) for (const file of filesIn(join(sources, program))) digest.update(readFileSync(file));
   const target = join(cache, `peers-${digest.digest('hex').slice(0, 12)}`);
   if (existsSync(target)) return target;
