@@ -33,7 +33,11 @@ export async function shrink(parts: ShrinkParts, topic: string, options: ShrinkO
     if (config !== undefined && config.writeQueueNums > queues) await topics.put({ ...config, writeQueueNums: queues }, address, limits);
   }
   await waiting.settled();
-  for (const address of addresses) await waiting.until(() => delayedInSurplus(parts, { address, topic, queues }, limits));
+  for (const address of addresses) {
+    await dispatched(parts, address, waiting);
+    await waiting.until(() => delayedInSurplus(parts, { address, topic, queues }, limits));
+    await dispatched(parts, address, waiting);
+  }
   await waiting.until(() =>
     laggingGroups(parts, topic, { counts: ({ queueId }) => queueId >= queues, brokerCount: addresses.length, limits }),
   );
@@ -41,6 +45,24 @@ export async function shrink(parts: ShrinkParts, topic: string, options: ShrinkO
     const config = await topics.config(topic, address, limits);
     if (config !== undefined && config.readQueueNums > queues) await topics.put({ ...config, readQueueNums: queues }, address, limits);
   }
+}
+
+/**
+ * Waits until the queues contain every message that the broker has stored so far. Until then, a delayed message that has just been stored or
+ * delivered counts neither as waiting nor as a backlog.
+ */
+async function dispatched({ cluster }: ShrinkParts, address: string, waiting: ProcedureWait): Promise<void> {
+  let target = Infinity;
+  const pending = async () => {
+    const info = await cluster.runtimeInfo(address, waiting.limits);
+    const end = Number(info.get('commitLogMaxOffset'));
+    // A log that a failover has truncated may never reach its former end.
+    target = Math.min(target, end);
+    return end - Number(info.get('dispatchBehindBytes')) < target ? [`${address} to add its latest messages to their queues`] : [];
+  };
+  await waiting.until(pending).catch((error: unknown) => {
+    if (!isNoPermission(error)) throw error;
+  });
 }
 
 /** Apache delivers a delayed message to its original queue even if that queue is no longer read. Our broker chooses a remaining one. */
