@@ -20,7 +20,7 @@ export function withStaging(use) {
 }
 
 /** Leaves out the scripts, because they work only in the repository. */
-export const writeManifest = (folder, fields) =>
+const writeManifest = (folder, fields) =>
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify({ ...fields, scripts: undefined }, null, 2)}\n`);
 
 /** Copies each file or folder in which a pattern of the package's `files` begins. npm applies the patterns themselves when it packs the copy. */

@@ -256,7 +256,7 @@ describe('receiving by gRPC', () => {
 
   it('stops renewing a message whose response was lost with its connection, and goes on renewing one that arrived', async () => {
     const socket = connect(endpointOf(bed.gateway.endpoint));
-    // Node accepts a pair of its own streams here, although its declarations name only web streams.
+    // `Duplex.from` accepts a pair of Node streams, although its type declarations allow only web streams.
     const createConnection = () => Duplex.from({ readable: socket.pipe(new PassThrough()), writable: socket } as never);
     const cutOff = bed.client(undefined, {}, { createConnection });
     const reconnected = bed.client(undefined, { 'x-mq-client-id': cutOff.id });

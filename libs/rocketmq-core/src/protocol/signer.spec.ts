@@ -67,7 +67,7 @@ describe('Signer', () => {
     expect(new Signer().verify(ext, [], 'key')).toBe(true);
   });
 
-  it('signs a header as it signs the encoded fields, wherever the keys stand in their order', async () => {
+  it('signs a header as it signs the encoded fields, at any position of the keys in the sort order', async () => {
     const request = { topic: optional(string), AAA: optional(offset), Middle: optional(boolean), a: optional(string) };
     const Ask = defineCommand({ code: 1, name: 'Ask', access: 'any', request, response: {} });
     const headers = fc.record({ topic: text, AAA: fc.maxSafeInteger(), Middle: fc.boolean(), a: text }, { requiredKeys: [] });

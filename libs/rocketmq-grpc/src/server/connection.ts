@@ -41,7 +41,7 @@ export class Connection implements Channel {
   private pingAtMs: number;
   private isPinging = false;
   private resets = 0;
-  private unconfirmed: ReturnType<typeof Promise.withResolvers<boolean>> | undefined;
+  private unconfirmed: PromiseWithResolvers<boolean> | undefined;
   private isConfirming = false;
 
   constructor(

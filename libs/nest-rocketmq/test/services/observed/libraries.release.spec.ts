@@ -1,4 +1,4 @@
-// The step `newest` runs this file, because it installs all of the libraries. Each application is a process of its own, because Observe
+// The step `newest` runs this file, because it installs all of the libraries. Each application runs in a separate process, because Observe
 // patches the drivers for good.
 import 'reflect-metadata';
 import { execFile, fork } from 'node:child_process';
