@@ -4,8 +4,8 @@ import { bindToCaller, type DatabaseScope } from '../common/async-storages.js';
 import { outsideOwn } from '../connection/send-scope.js';
 import { TransactionEndedError } from '../common/errors.js';
 import type { OutboxMessage } from '../outbox/outbox-store.js';
-import { logHookError, runEndHooks, type EndHook } from '../unit-of-work/end-hooks.js';
-import { TransactionState, type Phase } from '../unit-of-work/transaction-state.js';
+import { logHookError, type EndHook } from '../unit-of-work/end-hooks.js';
+import { OpenTransaction } from '../unit-of-work/open-transaction.js';
 import { turnAssigner } from '../unit-of-work/unit-of-work.js';
 
 /** A transaction, or an inner transaction within it. */
@@ -19,17 +19,14 @@ export const isKept = (level: BufferedLevel | undefined): boolean =>
   level === undefined || (level.isUndone !== true && isKept(level.parent));
 
 /** Collects the messages and hooks of one transaction. */
-export abstract class BufferedTransaction {
-  readonly state = new TransactionState();
-  /** Undefined after the end. */
-  hooks: EndHook[] | undefined = [];
+export abstract class BufferedTransaction extends OpenTransaction {
   /** The level of each `afterCommit` hook. */
   readonly hookLevels: BufferedLevel[] = [];
   private readonly sends: { readonly level: BufferedLevel; readonly messages: readonly OutboxMessage[]; readonly turn: number }[] = [];
   private readonly turnOf = turnAssigner();
 
-  get status(): Phase {
-    return this.state.phase;
+  constructor(clock: Clock, waitMaxMs: number) {
+    super({ clock, waitMaxMs, onError: logHookError });
   }
 
   get messages(): OutboxMessage[] {
@@ -48,17 +45,9 @@ export abstract class BufferedTransaction {
     this.sends.push({ level, messages, turn: this.turnOf(turn) });
   }
 
-  keepOpen<T>(write: Promise<T>): Promise<T> {
-    return this.state.keepOpen(write);
-  }
-
-  assertOpen(level?: BufferedLevel): void {
+  override assertOpen(level?: BufferedLevel): void {
     this.state.assertOpen();
     if (!isKept(level)) throw new TransactionEndedError('the nested transaction has already been rolled back');
-  }
-
-  fail(cause: unknown): void {
-    if (this.state.isOpen) this.state.fail(cause);
   }
 }
 
@@ -82,8 +71,9 @@ export abstract class BufferedUnitOfWork<Level extends BufferedLevel> {
 
   async afterCompletion(work: EndHook): Promise<void> {
     const { open } = this;
-    if (open?.transaction.hooks === undefined) await this.outside(() => Promise.resolve(work(open === undefined)));
-    else open.transaction.hooks.push(bindToCaller((isCommitted) => outsideOwn(() => work(isCommitted && isKept(open)))));
+    if (open === undefined) return void (await this.outside(() => Promise.resolve(work(true))));
+    const hook = bindToCaller((isCommitted: boolean) => outsideOwn(() => work(isCommitted && isKept(open))));
+    await this.outside(() => open.transaction.addHook(hook));
   }
 
   /** The level of the calling code, unless its transaction has committed. */
@@ -92,9 +82,8 @@ export abstract class BufferedUnitOfWork<Level extends BufferedLevel> {
     return typeof level === 'object' && level.transaction.status !== 'committed' ? level : undefined;
   }
 
-  protected async runHooks(transaction: BufferedTransaction, clock: Clock, waitMaxMs: number): Promise<void> {
-    const { hooks = [], status } = transaction;
-    transaction.hooks = undefined;
-    if (hooks.length > 0) await this.outside(() => runEndHooks(hooks, status === 'committed', { clock, waitMaxMs, onError: logHookError }));
+  protected async runHooks(transaction: BufferedTransaction): Promise<void> {
+    this.scope.run('outside', () => transaction.runHooks());
+    await transaction.hooksDone;
   }
 }

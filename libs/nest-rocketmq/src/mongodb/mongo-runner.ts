@@ -113,7 +113,8 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
       if (isSerializable) await server.locks.updateOne({ _id: 'serializable' }, { $inc: { uses: 1 } }, { ...joined, upsert: true });
       await options.claim?.(joined);
     };
-    const transaction = new MongoTransaction(server, parts.scope, { claim, onLongWait: leave, watchdog: parts.watchdog }, this.warnOnce);
+    const beginning = { claim, onLongWait: leave, watchdog: parts.watchdog, waitMaxMs: parts.connectionTimeoutMs };
+    const transaction = new MongoTransaction(server, parts.scope, beginning, this.warnOnce);
     transaction.isSerializable = isSerializable;
     setOwner(transaction.client, transaction);
     const ended = this.complete(transaction, work, options).finally(() => this.end(transaction, options, leave));
@@ -186,7 +187,7 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
     else if (share !== undefined && transaction.databaseError !== undefined)
       void this.slots.withhold(share, this.pause(share.recordConflict(this.slots.limit)));
     leave();
-    await this.runHooks(transaction, this.server.clock, this.parts.connectionTimeoutMs);
+    await this.runHooks(transaction);
     this.ofListeners.delete(transaction);
   }
 }

@@ -5,7 +5,6 @@ import { joinRefusal } from '../common/errors.js';
 import type { CallTransaction } from '../listener/call-state.js';
 import type { OutboxMessage } from '../outbox/outbox-store.js';
 import { causeText } from '../supervision/driver-errors.js';
-import type { OpenTransaction } from '../unit-of-work/unit-of-work.js';
 import type { Session } from './driver.js';
 import { TransactionConflictError } from './mongo-errors.js';
 import type { MongoServer } from './mongo-server.js';
@@ -70,7 +69,7 @@ function hasChanged({ method, args }: Operation, result: unknown): boolean {
 }
 
 /** One flat transaction as the application sees it: operations run one at a time, inner transactions join, and messages wait for the commit. */
-export class MongoTransaction extends BufferedTransaction implements OpenTransaction, CallTransaction {
+export class MongoTransaction extends BufferedTransaction implements CallTransaction {
   readonly remote: ServerTransaction;
   readonly isOptimistic = true;
   isSerializable = false;
@@ -79,7 +78,6 @@ export class MongoTransaction extends BufferedTransaction implements OpenTransac
   private readonly inners = new Map<Session | undefined, Inner>();
   /** The levels with a write that has not been rolled back. */
   private readonly written = new Set<Level>();
-  private readonly onEnd: (() => void)[] = [];
   private activeInner: Inner | undefined;
   private queue: Promise<unknown> = Promise.resolve();
   private rejectWork: (error: unknown) => void = ignore;
@@ -87,10 +85,10 @@ export class MongoTransaction extends BufferedTransaction implements OpenTransac
   constructor(
     readonly server: MongoServer,
     private readonly scope: MongoScope,
-    beginning: Beginning,
+    beginning: Beginning & { readonly waitMaxMs: number },
     private readonly warnOnce: (text: string) => void,
   ) {
-    super();
+    super(server.clock, beginning.waitMaxMs);
     this.remote = new ServerTransaction(server, this.state, beginning);
   }
 
@@ -130,7 +128,7 @@ export class MongoTransaction extends BufferedTransaction implements OpenTransac
 
   async close(): Promise<void> {
     this.state.hasLeftWork = true;
-    for (const resolve of this.onEnd.splice(0)) resolve();
+    this.notifyClosed();
     await this.remote.close();
   }
 
@@ -194,11 +192,6 @@ export class MongoTransaction extends BufferedTransaction implements OpenTransac
       if (inner.isAlone === true && this.state.isOpen) await this.remote.restart().then(() => this.written.clear());
       else if (inner.hasWritten === true) this.fail(joinRefusal(INNER_ROLLBACK));
     });
-  }
-
-  route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>> {
-    if (this.status !== 'committing') return this.status === 'committed' ? alone() : joined();
-    return new Promise<void>((resolve) => this.onEnd.push(resolve)).then(() => this.route(joined, alone)) as Promise<Awaited<T>>;
   }
 
   refuse(text: string): never {

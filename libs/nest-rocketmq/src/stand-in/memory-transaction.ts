@@ -1,16 +1,10 @@
 import { BufferedTransaction, type BufferedLevel } from '../backend/buffered-transaction.js';
 import type { OutboxMessage } from '../outbox/outbox-store.js';
-import type { OpenTransaction } from '../unit-of-work/unit-of-work.js';
 
 export type Level = BufferedLevel<MemoryTransaction>;
 
 /** One transaction of MemoryDatabase. */
-export class MemoryTransaction extends BufferedTransaction implements OpenTransaction {
-  /** The commit takes no time, so no call can arrive during it. */
-  route<T>(joined: () => T, alone: () => T): T {
-    return this.status === 'committed' ? alone() : joined();
-  }
-
+export class MemoryTransaction extends BufferedTransaction {
   /** Waits for the sends that the work has not awaited. @returns the messages to publish */
   async commit(): Promise<OutboxMessage[]> {
     const { state } = this;

@@ -1,8 +1,7 @@
 import { TransactionEndedError } from '../common/errors.js';
 import type { FollowedTransaction, SendScope } from '../connection/send-scope.js';
-import { runEndHooks, type EndHook, type HookParts } from './end-hooks.js';
-import { TransactionState, type Phase } from './transaction-state.js';
-import type { OpenTransaction } from './unit-of-work.js';
+import type { EndHook, HookParts } from './end-hooks.js';
+import { OpenTransaction } from './open-transaction.js';
 
 /** A module that lets its sends and hooks follow the application's transactions. */
 export interface Follower {
@@ -23,8 +22,7 @@ export interface OwnConnection {
  * A transaction that the application has opened with its library alone. Its sends write their rows into that very transaction, so the database
  * decides what a rollback undoes. Its hooks wait here, and so this class follows its savepoints.
  */
-export class OwnTransaction implements OpenTransaction, FollowedTransaction {
-  readonly state = new TransactionState();
+export class OwnTransaction extends OpenTransaction implements FollowedTransaction {
   /** The library's transaction object. */
   client: unknown;
   /** Set if the statements of the transaction are watched. Whoever has set it calls `commit` and `end`. */
@@ -39,19 +37,15 @@ export class OwnTransaction implements OpenTransaction, FollowedTransaction {
   hasStream = false;
   beforeCommit: (() => Promise<unknown>) | undefined;
   onCommitted: (() => void) | undefined;
-  /** Resolves when the hooks have run. */
-  hooksDone: Promise<void> | undefined;
   private scope: SendScope | undefined;
-  private readonly hooks: { readonly run: EndHook; isUndone: boolean }[] = [];
+  /** The fate of each hook. */
+  private readonly fates: { isUndone: boolean }[] = [];
   /** Each with the number of hooks that precede it. */
   private readonly savepoints: { readonly name: string; readonly hooks: number }[] = [];
-  private readonly waiters: (() => void)[] = [];
   private settling: Promise<void> | undefined;
 
-  constructor(readonly follower: Follower) {}
-
-  get status(): Phase {
-    return this.state.phase;
+  constructor(readonly follower: Follower) {
+    super(follower.hookParts);
   }
 
   /** Until then, the library's statements pass unchanged. */
@@ -59,35 +53,20 @@ export class OwnTransaction implements OpenTransaction, FollowedTransaction {
     return this.scope !== undefined;
   }
 
-  get hasHooks(): boolean {
-    return this.hooks.length > 0;
-  }
-
   sends(): SendScope {
     return (this.scope ??= this.follower.follow(this));
   }
 
-  route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>> {
-    if (this.status !== 'committing') return this.status === 'committed' ? alone() : joined();
-    return new Promise<void>((resolve) => this.waiters.push(resolve)).then(() => this.route(joined, alone)) as Promise<Awaited<T>>;
-  }
-
-  keepOpen<T>(write: Promise<T>): Promise<T> {
-    return this.state.keepOpen(write);
-  }
-
-  assertOpen(): void {
-    this.state.assertOpen();
-  }
-
-  fail(cause: unknown): void {
+  /** The library may still be kept from committing. */
+  override fail(cause: unknown): void {
     this.state.fail(cause);
   }
 
-  async addHook(run: EndHook): Promise<void> {
+  override addHook(run: EndHook): Promise<void> {
+    const fate = { isUndone: false };
     this.sends();
-    if (this.state.isClosed) await runEndHooks([run], this.status === 'committed', this.follower.hookParts);
-    else this.hooks.push({ run, isUndone: false });
+    this.fates.push(fate);
+    return super.addHook((isCommitted) => run(isCommitted && !fate.isUndone));
   }
 
   /** A send that nobody awaits belongs to the savepoint in which it was called. @returns undefined if no send is running */
@@ -101,11 +80,11 @@ export class OwnTransaction implements OpenTransaction, FollowedTransaction {
 
   /** A name may be used again, and then refers to the latest savepoint. */
   noteSavepoint(kind: 'savepoint' | 'release' | 'rollback to', name: string): void {
-    const { savepoints, hooks } = this;
-    if (kind === 'savepoint') return void savepoints.push({ name, hooks: hooks.length });
+    const { savepoints, fates } = this;
+    if (kind === 'savepoint') return void savepoints.push({ name, hooks: fates.length });
     const at = savepoints.findLastIndex((one) => one.name === name);
     if (at === -1) return;
-    if (kind === 'rollback to') for (const hook of hooks.slice(savepoints[at]?.hooks)) hook.isUndone = true;
+    if (kind === 'rollback to') for (const fate of fates.slice(savepoints[at]?.hooks)) fate.isUndone = true;
     savepoints.length = kind === 'release' ? at : at + 1;
   }
 
@@ -145,14 +124,13 @@ export class OwnTransaction implements OpenTransaction, FollowedTransaction {
 
   /** Only the first call counts. */
   end(isCommitted: boolean): void {
-    const { state, hooks } = this;
+    const { state } = this;
     if (state.isClosed) return;
     state.isClosed = true;
     if (isCommitted && !state.hasFailed) state.phase = 'committed';
     else if (!state.hasFailed) state.fail(this.conflict ?? new TransactionEndedError('the database library has ended it'), false);
     if (!state.hasFailed) this.onCommitted?.();
-    for (const wake of this.waiters.splice(0)) wake();
-    const due = hooks.map(({ run, isUndone }): EndHook => (isUndone ? () => run(false) : run));
-    if (due.length > 0) this.hooksDone = runEndHooks(due, !state.hasFailed, this.follower.hookParts);
+    this.notifyClosed();
+    this.runHooks();
   }
 }

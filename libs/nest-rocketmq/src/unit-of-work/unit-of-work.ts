@@ -1,6 +1,6 @@
 import type { IsolationLevel } from './isolation-level.js';
 import type { EndHook } from './end-hooks.js';
-import type { Phase } from './transaction-state.js';
+import type { OpenTransaction } from './open-transaction.js';
 
 export const CONNECTION_TIMEOUT_MS = 30_000;
 /** Consumers give up on a call after the same time. */
@@ -13,17 +13,6 @@ export interface DatabaseTransactionOptions {
   readonly isolationLevel?: IsolationLevel | undefined;
   /** After how many milliseconds the transaction is rolled back. Default: `transactionTimeoutMs` of the module. */
   readonly timeoutMs?: number | undefined;
-}
-
-/** One open transaction, as the sends that join it see it. */
-export interface OpenTransaction {
-  readonly status: Phase;
-  /** Calls `alone` if the transaction has committed, and `joined` otherwise. */
-  route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>>;
-  /** Delays the commit until the write has settled. */
-  keepOpen<T>(write: Promise<T>): Promise<T>;
-  assertOpen(): void;
-  fail(cause: unknown): void;
 }
 
 /** The transactions of one database. Each member refers to the transaction of the calling code. */

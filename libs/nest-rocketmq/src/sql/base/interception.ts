@@ -80,8 +80,8 @@ export interface GuardedTransaction {
   readonly hasSavepoints: boolean;
   /** Whether the work has written or changed a setting, so that another connection may see different data. */
   readonly hasOwnState: boolean;
+  readonly hasHooks: boolean;
   readonly effects: {
-    readonly hasHooks: boolean;
     /** A hook may find the ended transaction in its caller's AsyncLocalStorage. That object then stands for the ordinary client. */
     readonly isInHook: boolean;
     /** Unlike a listener of `onEnd`, this hook is awaited, and runs at once if the transaction has ended. */

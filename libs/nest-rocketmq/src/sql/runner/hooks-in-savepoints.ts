@@ -1,9 +1,9 @@
-import { runEndHooks, type EndHook, type HookParts } from '../../unit-of-work/end-hooks.js';
+import type { EndHook, HookParts } from '../../unit-of-work/end-hooks.js';
 import { EFFECT_STATEMENT, type Participant } from '../base/interception.js';
 import { ownerAt } from '../joining/inner-transaction.js';
 import type { Savepoints } from '../joining/savepoints.js';
 import type { Frame, TransactionScope } from '../joining/transaction-scope.js';
-import type { TransactionState } from '../../unit-of-work/transaction-state.js';
+import type { OpenTransaction } from '../../unit-of-work/open-transaction.js';
 import { bindToCaller } from '../../common/async-storages.js';
 import { outsideOwn } from '../../connection/send-scope.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
@@ -12,7 +12,7 @@ export type HookOwner<Tx> = HookParts & { readonly scope: TransactionScope; read
 
 interface EffectsParts<Tx> {
   readonly owner: HookOwner<Tx>;
-  readonly state: TransactionState;
+  readonly transaction: OpenTransaction;
   readonly savepoints: Savepoints;
   readonly root: Participant;
   readonly isSuspended: boolean;
@@ -20,36 +20,22 @@ interface EffectsParts<Tx> {
 
 /** The work that waits for the end of one transaction, and shares the fate of the inner transaction that has asked for it. */
 export class DeferredEffects<Tx> {
-  /** Resolves when the application's hooks have run. Undefined until the transaction has ended, and if there are no hooks. */
-  hooksDone: Promise<void> | undefined;
-  private hooks: EndHook[] | undefined = [];
-  private readonly listeners = new Set<(isCommitted: boolean) => void>();
-
   constructor(private readonly parts: EffectsParts<Tx>) {}
 
-  get hasHooks(): boolean {
-    return Boolean(this.hooks?.length);
-  }
-
   get isInHook(): boolean {
-    return this.parts.state.isClosed && this.parts.owner.scope.getStore()?.isHook === true;
+    return this.parts.transaction.state.isClosed && this.parts.owner.scope.getStore()?.isHook === true;
   }
 
   /** Unlike hooks, these listeners start together, and nothing waits for them. */
   onEnd(listener: EndHook, isIndependent: boolean): void {
     const bound = this.forCaller(listener, {}, isIndependent);
     const report = (error: unknown) => this.parts.owner.onError('an after-commit or after-rollback hook failed', error);
-    this.onClose((isCommitted) => void Promise.resolve(bound(isCommitted)).catch(report));
-  }
-
-  /** For the module's own bookkeeping, which needs no asynchronous context and must not throw. A listener is called only once. */
-  onClose(listener: (isCommitted: boolean) => void): void {
-    this.listeners.add(listener);
+    this.parts.transaction.onClose((isCommitted) => void Promise.resolve(bound(isCommitted)).catch(report));
   }
 
   /** The hook passes through the gate like a write, so that a rollback to a savepoint treats both alike. */
   async afterCommit(work: () => unknown): Promise<void> {
-    const { state, savepoints, root } = this.parts;
+    const { transaction, savepoints, root } = this.parts;
     let isUndone = false;
     const undo = () => void (isUndone = true);
     const added = this.afterCompletion((isCommitted) => (isCommitted && !isUndone ? work() : undefined));
@@ -57,15 +43,13 @@ export class DeferredEffects<Tx> {
       isUndone = false;
       return Promise.resolve(savepoints.onRollback(undo));
     };
-    if (state.isOpen) await this.repeatable(() => root.run(EFFECT_STATEMENT, record)).catch(undo);
+    if (transaction.state.isOpen) await this.repeatable(() => root.run(EFFECT_STATEMENT, record)).catch(undo);
     await added;
   }
 
-  async afterCompletion(hook: EndHook): Promise<void> {
-    const { owner, state, isSuspended } = this.parts;
-    const bound = this.forCaller(hook, { isHook: true, isSuspended });
-    if (this.hooks === undefined) await runEndHooks([bound], state.phase === 'committed', owner);
-    else this.hooks.push(bound);
+  afterCompletion(hook: EndHook): Promise<void> {
+    const { transaction, isSuspended } = this.parts;
+    return transaction.addHook(this.forCaller(hook, { isHook: true, isSuspended }));
   }
 
   /**
@@ -74,23 +58,14 @@ export class DeferredEffects<Tx> {
    * @param write submits one statement
    */
   repeatable(write: () => Promise<unknown>): Promise<unknown> {
-    const { owner, state } = this.parts;
+    const { owner } = this.parts;
+    const { state } = this.parts.transaction;
     const parent = owner.scope.getStore();
     const isUndone = this.watchCaller();
     const failed = (error: unknown) => (isUndone() ? undefined : state.fail(error));
     const redo = () => void run().catch(failed).finally(state.hold());
     const run = (): Promise<unknown> => owner.scope.run({ ...parent, parent, redo }, write);
     return run();
-  }
-
-  /** Called when the database has ended the transaction. */
-  run(): void {
-    const { owner, state } = this.parts;
-    const isCommitted = state.phase === 'committed';
-    for (const listener of [...this.listeners]) if (this.listeners.delete(listener)) listener(isCommitted);
-    const { hooks = [] } = this;
-    this.hooks = undefined;
-    if (hooks.length > 0) this.hooksDone = runEndHooks(hooks, isCommitted, owner);
   }
 
   /** Code whose inner transaction has been rolled back has not committed, whatever becomes of the real transaction. */

@@ -1,0 +1,64 @@
+import { runEndHooks, type EndHook, type HookParts } from './end-hooks.js';
+import { TransactionState, type Phase } from './transaction-state.js';
+
+/** The life cycle of a transaction in any database, whoever has opened it. Its sends and hooks need to know nothing else. */
+export abstract class OpenTransaction {
+  readonly state = new TransactionState();
+  /** Resolves when the application's hooks have run. Undefined until the transaction has ended, and if there are no hooks. */
+  hooksDone: Promise<void> | undefined;
+  private hooks: EndHook[] | undefined = [];
+  private readonly listeners = new Set<(isCommitted: boolean) => void>();
+
+  constructor(private readonly hookParts: HookParts) {}
+
+  get status(): Phase {
+    return this.state.phase;
+  }
+
+  get hasHooks(): boolean {
+    return Boolean(this.hooks?.length);
+  }
+
+  /** Calls `alone` if the transaction has committed, and `joined` otherwise. During the commit it waits for the result. */
+  route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>> {
+    if (this.status !== 'committing') return this.status === 'committed' ? alone() : joined();
+    return new Promise((resolve) => this.onClose(resolve)).then(() => this.route(joined, alone)) as Promise<Awaited<T>>;
+  }
+
+  /** Delays the commit until the write has settled. */
+  keepOpen<T>(write: Promise<T>): Promise<T> {
+    return this.state.keepOpen(write);
+  }
+
+  /** @throws TransactionEndedError */
+  assertOpen(): void {
+    this.state.assertOpen();
+  }
+
+  /** Makes the transaction roll back when its work ends. */
+  fail(cause: unknown): void {
+    if (this.state.isOpen) this.state.fail(cause);
+  }
+
+  /** For the module's own bookkeeping, which needs no asynchronous context and must not throw. A listener is called only once. */
+  onClose(listener: (isCommitted: boolean) => void): void {
+    this.listeners.add(listener);
+  }
+
+  /** The hook runs at once if the others have already begun. */
+  async addHook(hook: EndHook): Promise<void> {
+    if (this.hooks === undefined) await runEndHooks([hook], this.status === 'committed', this.hookParts);
+    else this.hooks.push(hook);
+  }
+
+  /** Call it when the database has ended the transaction, after `notifyClosed`. */
+  runHooks(): void {
+    const { hooks = [] } = this;
+    this.hooks = undefined;
+    if (hooks.length > 0) this.hooksDone = runEndHooks(hooks, this.status === 'committed', this.hookParts);
+  }
+
+  protected notifyClosed(): void {
+    for (const listener of [...this.listeners]) if (this.listeners.delete(listener)) listener(this.status === 'committed');
+  }
+}
