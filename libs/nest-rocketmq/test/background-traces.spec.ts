@@ -1,4 +1,4 @@
-import { TransactionRunner } from '../src/sql/runner/transaction-runner.js';
+import { TransactionRunner } from '../src/database/sql/runner/transaction-runner.js';
 import { Telemetry } from './telemetry.js';
 
 describe('the statements of background work', () => {

@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
 import { RocketMQDatabase, RocketMQListenerRegistry, RocketMQTemplate, TransactionEndedError, currentDelivery } from '../src/index.js';
-import { TransactionRunner } from '../src/sql/runner/transaction-runner.js';
+import { TransactionRunner } from '../src/database/sql/runner/transaction-runner.js';
 import { RocketMQTesting } from '../testing/index.js';
 import { signal } from './listening.js';
 import { standInApplication } from './stand-in-application.js';

@@ -24,8 +24,8 @@ import { storedMessage } from '../../rocketmq-core/testing/stored-message.js';
 import { Bed } from '../../rocketmq-grpc/test/kit/bed.js';
 import { RocketMQHealthIndicator } from '../src/health/index.js';
 import { RocketMQConnection, RocketMQListenerRegistry, RocketMQModule, RocketMQTemplate, type SendInterceptor } from '../src/index.js';
-import { OutboxRelay } from '../src/outbox/relay-loop.js';
-import { ConnectionTransport } from '../src/outbox/connection-transport.js';
+import { OutboxRelay } from '../src/database/outbox/relay-loop.js';
+import { ConnectionTransport } from '../src/database/outbox/connection-transport.js';
 import { SimulatedTable } from './relay/simulated-table.js';
 
 const UNEXPECTED = 'an unexpected result';

@@ -2,7 +2,7 @@
 import 'reflect-metadata';
 import { Ctx, Payload } from '@nestjs/microservices';
 import { eventually } from 'rocketmq-core/internal/testing';
-import type { BatchStore } from '../src/idempotency/batch-store.js';
+import type { BatchStore } from '../src/receiving/idempotency/batch-store.js';
 import {
   Ack,
   Idempotent,

@@ -17,7 +17,7 @@ import {
   TransactionEndedError,
   type DatabaseAdapter,
 } from '../src/index.js';
-import { SqlIdempotencyStore } from '../src/sql/second-database/index.js';
+import { SqlIdempotencyStore } from '../src/database/sql/second-database/index.js';
 import { RocketMQTestingModule } from '../testing/index.js';
 import { instrumented } from './instrumented.js';
 import { signal } from './listening.js';

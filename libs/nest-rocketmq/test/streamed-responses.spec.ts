@@ -6,8 +6,8 @@ import { Ctx } from '@nestjs/microservices';
 import { createReply, type ReceivedMessage } from 'rocketmq-core/client';
 import { REPLY_GROUP } from 'rocketmq-core/internal/protocol';
 import { concat, finalize, map, of, range, Subject, throwError } from 'rxjs';
-import { MemoryDatabase } from '../src/stand-in/memory-database.js';
-import { MemoryLimits } from '../src/stand-in/foreign-transactions.js';
+import { MemoryDatabase } from '../src/database/stand-in/memory-database.js';
+import { MemoryLimits } from '../src/database/stand-in/foreign-transactions.js';
 import {
   AlreadyHandledError,
   Idempotent,

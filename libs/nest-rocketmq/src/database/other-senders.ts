@@ -1,7 +1,7 @@
 import type { ModulesContainer } from '@nestjs/core';
 import { RocketMQConnection } from '../connection/rocketmq.connection.js';
 import { RocketMQClient } from '../sending/rocketmq.client.js';
-import { examine, heldIn } from '../unit-of-work/unjoined-clients.js';
+import { examine, heldIn } from './unit-of-work/unjoined-clients.js';
 
 /** The sends of the application's other connections and clients join its transactions too, so they have to stay behind the same outbox. */
 export function shareOrder(connection: RocketMQConnection, modules: ModulesContainer): void {

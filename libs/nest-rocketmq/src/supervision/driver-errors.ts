@@ -6,6 +6,9 @@ export class DatabaseUnavailableError extends Error {
   override readonly name = 'DatabaseUnavailableError';
 }
 
+/** A call has waited too long behind other transactions of this process. Neither the database nor the message is at fault. */
+export class NoSlotError extends DatabaseUnavailableError {}
+
 const OUTAGE_CODES = [
   // Sockets and DNS. ENOENT is the missing Unix socket of a stopped server.
   /^(ECONN\w+|ETIMEDOUT|EPIPE|EHOST\w+|ENET\w+|ENOTFOUND|EAI_AGAIN|EADDRNOTAVAIL|ENOENT)$/,

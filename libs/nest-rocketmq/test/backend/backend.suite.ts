@@ -1,6 +1,6 @@
 // What every DatabaseBackend must do. The stand-in has no application data, so the tests observe a transaction through its messages and hooks.
 import { eventually } from 'rocketmq-core/internal/testing';
-import type { DatabaseBackend } from '../../src/backend/database-backend.js';
+import type { DatabaseBackend } from '../../src/database/backend/database-backend.js';
 import { RocketMQOutbox } from '../../src/index.js';
 import { BACKEND_TOKEN } from '../../src/rocketmq.tokens.js';
 import { auditContract } from './audit.suite.js';

@@ -1,5 +1,5 @@
 import { eventually } from 'rocketmq-core/internal/testing';
-import type { BatchStore } from '../../src/idempotency/batch-store.js';
+import type { BatchStore } from '../../src/receiving/idempotency/batch-store.js';
 import { signal } from '../listening.js';
 import type { StartStage } from './stage.js';
 

@@ -1,5 +1,5 @@
 import type { INestApplicationContext } from '@nestjs/common';
-import type { DatabaseBackend } from '../../src/backend/database-backend.js';
+import type { DatabaseBackend } from '../../src/database/backend/database-backend.js';
 import {
   RocketMQDatabase,
   RocketMQListenerRegistry,

@@ -1,8 +1,8 @@
 // Two relays and two brokers in simulated time. One part stays broken while messages are added, and is repaired only at the end.
 import { SendFailed } from 'rocketmq-core/client';
 import { FakeClock, SeededRandom } from 'rocketmq-core/internal/testing';
-import { OutboxRelay, type RelayParts } from '../../src/outbox/relay-loop.js';
-import type { RelayedMessage, RelayTransport } from '../../src/outbox/row-sender.js';
+import { OutboxRelay, type RelayParts } from '../../src/database/outbox/relay-loop.js';
+import type { RelayedMessage, RelayTransport } from '../../src/database/outbox/row-sender.js';
 import { SimulatedTable } from './simulated-table.js';
 
 export const FAULTS = ['a silent broker', 'a dead broker', 'a slow broker', 'a missing topic', 'a refused topic', 'a bad message'] as const;

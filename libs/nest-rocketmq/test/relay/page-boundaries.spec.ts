@@ -1,6 +1,6 @@
 import { SendFailed } from 'rocketmq-core/client';
 import { FakeClock } from 'rocketmq-core/internal/testing';
-import { OutboxRelay } from '../../src/outbox/relay-loop.js';
+import { OutboxRelay } from '../../src/database/outbox/relay-loop.js';
 import { SimulatedTable } from './simulated-table.js';
 
 /** A relay that reads two rows at a time. A row named `a1` has the key `a`. */

@@ -1,6 +1,6 @@
 import type { FakeClock } from 'rocketmq-core/internal/testing';
-import type { OutboxMessage } from '../../src/outbox/outbox-store.js';
-import type { BatchLease, BatchStore, LoadedEntry, RelayRows } from '../../src/outbox/relay-store.js';
+import type { OutboxMessage } from '../../src/database/outbox/outbox-store.js';
+import type { BatchLease, BatchStore, LoadedEntry, RelayRows } from '../../src/database/outbox/relay-store.js';
 
 interface Row {
   readonly message: OutboxMessage;

@@ -1,5 +1,5 @@
 import { FakeClock } from 'rocketmq-core/internal/testing';
-import { OutboxRelay } from '../../src/outbox/relay-loop.js';
+import { OutboxRelay } from '../../src/database/outbox/relay-loop.js';
 import { SimulatedTable } from './simulated-table.js';
 
 const WAITING = 5000;

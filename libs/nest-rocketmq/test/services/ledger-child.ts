@@ -13,7 +13,7 @@ import {
   RocketMQOutbox,
   type DatabaseAdapter,
 } from '../../src/index.js';
-import { rowsOf } from '../../src/sql/base/database-adapter.js';
+import { rowsOf } from '../../src/database/sql/base/database-adapter.js';
 import { runBank } from './ledger/run-bank.js';
 import { transferOf } from './ledger/transfers.js';
 

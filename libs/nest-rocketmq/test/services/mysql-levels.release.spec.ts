@@ -3,7 +3,7 @@ import 'reflect-metadata';
 import { readFileSync } from 'node:fs';
 import { MySql } from '../../../rocketmq-core/test/kit/mysql.js';
 import type { IdempotentOptions, IsolationLevel } from '../../src/index.js';
-import { rowsOf } from '../../src/sql/base/database-adapter.js';
+import { rowsOf } from '../../src/database/sql/base/database-adapter.js';
 import { isLockTimeout } from '../../src/supervision/driver-errors.js';
 import { Arrivals } from '../listening.js';
 import { driver, typeOrm, type Library } from './database/libraries.js';

@@ -24,10 +24,10 @@ import {
   type Observer,
   type RocketMQContext,
 } from '../../src/index.js';
-import { OutboxTable } from '../../src/sql/tables/outbox-table.js';
-import { SentTable } from '../../src/sql/tables/sent-table.js';
-import { TablePlace } from '../../src/sql/tables/table-location.js';
-import { TransactionRunner } from '../../src/sql/runner/transaction-runner.js';
+import { OutboxTable } from '../../src/database/sql/tables/outbox-table.js';
+import { SentTable } from '../../src/database/sql/tables/sent-table.js';
+import { TablePlace } from '../../src/database/sql/tables/table-location.js';
+import { TransactionRunner } from '../../src/database/sql/runner/transaction-runner.js';
 import { dueMessages } from './database/due-messages.js';
 import { driver, libraries } from './database/libraries.js';
 import { numbers, type Service } from './database/service.js';

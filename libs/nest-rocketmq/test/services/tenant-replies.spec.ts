@@ -4,7 +4,7 @@ import { Logger } from '@nestjs/common';
 import pg from 'pg';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { pgAdapter } from '../../src/index.js';
-import { SqlIdempotencyStore } from '../../src/sql/second-database/index.js';
+import { SqlIdempotencyStore } from '../../src/database/sql/second-database/index.js';
 import { entryOf } from '../backend/keys.suite.js';
 
 let server: Postgres;

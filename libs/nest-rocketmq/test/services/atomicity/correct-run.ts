@@ -1,5 +1,5 @@
 // Runs a correct program once, and records what its code observes. Rows and observations are named after the path of their step.
-import { rowsOf } from '../../../src/sql/base/database-adapter.js';
+import { rowsOf } from '../../../src/database/sql/base/database-adapter.js';
 import { isConflict } from '../../../src/supervision/driver-errors.js';
 import { signal } from '../../listening.js';
 import { insert, type Begin, type OrdinaryCode, type Run } from '../database/ordinary-code.js';

@@ -1,6 +1,6 @@
 // The situations in which the messages of a transaction cannot wait in memory until its commit.
 import type { DataSource } from 'typeorm';
-import { rowsOf } from '../../../src/sql/base/database-adapter.js';
+import { rowsOf } from '../../../src/database/sql/base/database-adapter.js';
 import { numbers, type Service } from '../database/service.js';
 import type { World } from '../database/world.js';
 

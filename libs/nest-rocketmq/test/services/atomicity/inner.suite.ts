@@ -1,7 +1,7 @@
 // Features of single libraries and servers that inner transactions must preserve, and that the generated programs do not use.
 import { eventually } from 'rocketmq-core/internal/testing';
 import type { DatabaseDialect } from '../../../src/index.js';
-import { rowsOf } from '../../../src/sql/base/database-adapter.js';
+import { rowsOf } from '../../../src/database/sql/base/database-adapter.js';
 import { signal } from '../../listening.js';
 import { Write, type Library } from '../database/libraries.js';
 import { insert } from '../database/ordinary-code.js';

@@ -2,9 +2,9 @@
 import { eventually } from 'rocketmq-core/internal/testing';
 import type { DataSource, EntityManager, EntitySubscriberInterface, QueryRunner } from 'typeorm';
 import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
-import { KeyTable } from '../../../src/sql/tables/key-table.js';
+import { KeyTable } from '../../../src/database/sql/tables/key-table.js';
 import { TransactionEndedError } from '../../../src/index.js';
-import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
+import { TransactionRunner } from '../../../src/database/sql/runner/transaction-runner.js';
 import { signal } from '../../listening.js';
 import { Write, type Library } from '../database/libraries.js';
 import { execute, numbers, select } from '../database/service.js';

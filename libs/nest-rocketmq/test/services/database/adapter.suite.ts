@@ -2,10 +2,10 @@
 import { InvalidInput } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { rawCodec, StoreConfigurationError } from '../../../src/index.js';
-import { KeyTable } from '../../../src/sql/tables/key-table.js';
-import { TransactionLog } from '../../../src/sql/tables/transaction-log.js';
-import { dialectOf } from '../../../src/sql/dialects/schema.js';
-import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
+import { KeyTable } from '../../../src/database/sql/tables/key-table.js';
+import { TransactionLog } from '../../../src/database/sql/tables/transaction-log.js';
+import { dialectOf } from '../../../src/database/sql/dialects/schema.js';
+import { TransactionRunner } from '../../../src/database/sql/runner/transaction-runner.js';
 import { signal } from '../../listening.js';
 import { numbers } from './service.js';
 import type { World } from './world.js';

@@ -1,9 +1,9 @@
 // Races and faults, which depend on the locks of a database rather than on the library.
 import { eventually } from 'rocketmq-core/internal/testing';
 import { DatabaseUnavailableError, Reject, RocketMQDeadLetters, type DatabaseAdapter } from '../../../src/index.js';
-import { KeyTable } from '../../../src/sql/tables/key-table.js';
-import { TransactionLog } from '../../../src/sql/tables/transaction-log.js';
-import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
+import { KeyTable } from '../../../src/database/sql/tables/key-table.js';
+import { TransactionLog } from '../../../src/database/sql/tables/transaction-log.js';
+import { TransactionRunner } from '../../../src/database/sql/runner/transaction-runner.js';
 import { signal } from '../../listening.js';
 import { MANY } from './adapter.suite.js';
 import { numbers } from './service.js';

@@ -1,5 +1,5 @@
-import type { RowsLease } from '../../../src/outbox/relay-store.js';
-import { TableReader } from '../../../src/outbox/table-reader.js';
+import type { RowsLease } from '../../../src/database/outbox/relay-store.js';
+import { TableReader } from '../../../src/database/outbox/table-reader.js';
 import type { OutboxScope } from '../../../src/supervision/supervised-store.js';
 
 /** Reads the first page of an outbox as the relay does, and returns the messages that it may send. */

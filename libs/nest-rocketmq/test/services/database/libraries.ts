@@ -26,7 +26,7 @@ import {
   type DatabaseAdapter,
   type DatabaseDialect,
 } from '../../../src/index.js';
-import { splitStatement } from '../../../src/sql/base/database-adapter.js';
+import { splitStatement } from '../../../src/database/sql/base/database-adapter.js';
 import {
   beginSerializable,
   byHand,

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type pg from 'pg';
 import { prisma8Adapter, type DatabaseDialect } from '../../../src/index.js';
-import { splitStatement } from '../../../src/sql/base/database-adapter.js';
+import { splitStatement } from '../../../src/database/sql/base/database-adapter.js';
 import { installed } from './installed.js';
 import type { Library } from './libraries.js';
 import { nodeRequire } from './node-require.js';

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { RpcException } from '@nestjs/microservices';
-import { replyErrorOf } from '../../../src/delivery/reply-error.js';
+import { replyErrorOf } from '../../../src/sending/reply-error.js';
 import { errorText } from '../../../src/common/errors.js';
 import { shownError } from '../../../src/common/query-errors.js';
 import { causeText } from '../../../src/supervision/driver-errors.js';

@@ -1,10 +1,10 @@
 // The statements on which the relay's reading position and its reservations rely. The search in test/relay covers the policy.
 import { randomUUID } from 'node:crypto';
 import { FakeClock } from 'rocketmq-core/internal/testing';
-import type { RelayRows } from '../../../src/outbox/relay-store.js';
-import { SettledPosition } from '../../../src/outbox/settled-position.js';
-import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
-import { OutboxTable } from '../../../src/sql/tables/outbox-table.js';
+import type { RelayRows } from '../../../src/database/outbox/relay-store.js';
+import { SettledPosition } from '../../../src/database/outbox/settled-position.js';
+import { TransactionRunner } from '../../../src/database/sql/runner/transaction-runner.js';
+import { OutboxTable } from '../../../src/database/sql/tables/outbox-table.js';
 import { held } from './dialect.suite.js';
 import { dueMessages } from './due-messages.js';
 import type { World } from './world.js';

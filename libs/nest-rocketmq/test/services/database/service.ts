@@ -13,7 +13,7 @@ import {
   type RocketMQDatabaseOptions,
   type RuntimeListener,
 } from '../../../src/index.js';
-import { rowsOf } from '../../../src/sql/base/database-adapter.js';
+import { rowsOf } from '../../../src/database/sql/base/database-adapter.js';
 import { RocketMQTestingModule, type RocketMQTesting } from '../../../testing/index.js';
 import type { Library } from './libraries.js';
 

@@ -1,7 +1,7 @@
 // Two services have the same producer group, but each has its own transaction log.
 import type { ReceivedMessage } from 'rocketmq-core/client';
 import { transactionLogToken } from '../../../src/rocketmq.tokens.js';
-import type { LoggedSends } from '../../../src/transactional-messages/logged-sends.js';
+import type { LoggedSends } from '../../../src/sending/transactional-messages/logged-sends.js';
 import type { Service } from './service.js';
 import type { World } from './world.js';
 

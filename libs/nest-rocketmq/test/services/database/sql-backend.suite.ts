@@ -1,8 +1,8 @@
 import { RocketMQConnection, RocketMQDeadLetters, type IdempotentOptions } from '../../../src/index.js';
-import { SqlIdempotencyStore } from '../../../src/sql/second-database/index.js';
-import { Destinations } from '../../../src/outbox/destinations.js';
-import { OutboxTable } from '../../../src/sql/tables/outbox-table.js';
-import { TransactionRunner } from '../../../src/sql/runner/transaction-runner.js';
+import { SqlIdempotencyStore } from '../../../src/database/sql/second-database/index.js';
+import { Destinations } from '../../../src/database/outbox/destinations.js';
+import { OutboxTable } from '../../../src/database/sql/tables/outbox-table.js';
+import { TransactionRunner } from '../../../src/database/sql/runner/transaction-runner.js';
 import { backendContract } from '../../backend/backend.suite.js';
 import { dueMessages } from './due-messages.js';
 import type { Service } from './service.js';

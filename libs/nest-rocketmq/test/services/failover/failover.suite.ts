@@ -9,7 +9,7 @@ import {
   type RocketMQContext,
   type SendInterceptor,
 } from '../../../src/index.js';
-import { dialectOf } from '../../../src/sql/dialects/schema.js';
+import { dialectOf } from '../../../src/database/sql/dialects/schema.js';
 import { Arrivals, signal } from '../../listening.js';
 import { driver, type Library, type OpenLibrary } from '../database/libraries.js';
 import { testedLibraries } from '../database/matrix.js';

@@ -1,7 +1,7 @@
 import { MongoClient, type MongoClientOptions } from 'mongodb';
 import { itInLongSet } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { mongodbAdapter } from '../../../src/index.js';
-import type { MongoBackend } from '../../../src/mongodb/mongo-backend.js';
+import type { MongoBackend } from '../../../src/database/mongodb/mongo-backend.js';
 import { BACKEND_TOKEN } from '../../../src/rocketmq.tokens.js';
 import type { MongoWorld } from './mongo-world.js';
 

@@ -5,9 +5,9 @@ import { InvalidInput } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { RocketMQConnection, type SendInterceptor } from '../../../src/index.js';
 import { RocketMQMetricsModule } from '../../../src/metrics/index.js';
-import { Destinations } from '../../../src/outbox/destinations.js';
-import type { RelayRows } from '../../../src/outbox/relay-store.js';
-import type { MongoBackend } from '../../../src/mongodb/mongo-backend.js';
+import { Destinations } from '../../../src/database/outbox/destinations.js';
+import type { RelayRows } from '../../../src/database/outbox/relay-store.js';
+import type { MongoBackend } from '../../../src/database/mongodb/mongo-backend.js';
 import { BACKEND_TOKEN } from '../../../src/rocketmq.tokens.js';
 import type { MongoWorld } from './mongo-world.js';
 

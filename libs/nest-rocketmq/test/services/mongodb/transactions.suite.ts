@@ -5,7 +5,7 @@ import { Collection } from 'mongodb';
 import mongoose, { type Connection, type Model } from 'mongoose';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { itInLongSet } from '../../../../rocketmq-core/test/kit/sizes.js';
-import type { DatabaseBackend } from '../../../src/backend/database-backend.js';
+import type { DatabaseBackend } from '../../../src/database/backend/database-backend.js';
 import {
   Idempotent,
   mongodbAdapter,
@@ -14,7 +14,7 @@ import {
   RocketMQListener,
   RocketMQTemplate,
 } from '../../../src/index.js';
-import type { MongoBackend } from '../../../src/mongodb/mongo-backend.js';
+import type { MongoBackend } from '../../../src/database/mongodb/mongo-backend.js';
 import { BACKEND_TOKEN } from '../../../src/rocketmq.tokens.js';
 import { entryOf, hold, succeed } from '../../backend/keys.suite.js';
 import { signal } from '../../listening.js';

@@ -1,0 +1,89 @@
+// What the backends without savepoints share. Their sends and hooks wait in memory, so that those of an inner transaction can be undone alone.
+import type { Clock } from 'rocketmq-core/client';
+import { bindToCaller, type DatabaseScope } from '../../common/async-storages.js';
+import { outsideOwn } from '../../connection/send-scope.js';
+import { TransactionEndedError } from '../../common/errors.js';
+import type { OutboxMessage } from '../outbox/outbox-store.js';
+import { logHookError, type EndHook } from '../unit-of-work/end-hooks.js';
+import { OpenTransaction } from '../unit-of-work/open-transaction.js';
+import { turnAssigner } from '../unit-of-work/unit-of-work.js';
+
+/** A transaction, or an inner transaction within it. */
+export interface BufferedLevel<Transaction = BufferedTransaction> {
+  readonly transaction: Transaction;
+  readonly parent?: BufferedLevel<Transaction>;
+  isUndone?: boolean;
+}
+
+export const isKept = (level: BufferedLevel | undefined): boolean =>
+  level === undefined || (level.isUndone !== true && isKept(level.parent));
+
+/** Collects the messages and hooks of one transaction. */
+export abstract class BufferedTransaction extends OpenTransaction {
+  /** The level of each `afterCommit` hook. */
+  readonly hookLevels: BufferedLevel[] = [];
+  private readonly sends: { readonly level: BufferedLevel; readonly messages: readonly OutboxMessage[]; readonly turn: number }[] = [];
+  private readonly turnOf = turnAssigner();
+
+  constructor(clock: Clock, waitMaxMs: number) {
+    super({ clock, waitMaxMs, onError: logHookError });
+  }
+
+  get messages(): OutboxMessage[] {
+    return this.sends.sort((a, b) => a.turn - b.turn).flatMap(({ level, messages }) => (isKept(level) ? messages : []));
+  }
+
+  /** The levels that contain a message or an `afterCommit` hook which a commit would release. */
+  protected get levelsWithEffects(): ReadonlySet<BufferedLevel> {
+    const levels = new Set([...this.sends.map(({ level }) => level), ...this.hookLevels].filter(isKept));
+    for (const { parent } of levels) if (parent !== undefined) levels.add(parent);
+    return levels;
+  }
+
+  addAt(level: BufferedLevel, messages: readonly OutboxMessage[], turn?: number): void {
+    this.assertOpen(level);
+    this.sends.push({ level, messages, turn: this.turnOf(turn) });
+  }
+
+  override assertOpen(level?: BufferedLevel): void {
+    this.state.assertOpen();
+    if (!isKept(level)) throw new TransactionEndedError('the nested transaction has already been rolled back');
+  }
+}
+
+/** Finds the transaction of the calling code, and registers and runs its hooks. */
+export abstract class BufferedUnitOfWork<Level extends BufferedLevel> {
+  constructor(protected readonly scope: DatabaseScope<Level | 'outside' | undefined>) {}
+
+  get managed(): Level['transaction'] | undefined {
+    return this.open?.transaction;
+  }
+
+  async outside<T>(work: () => PromiseLike<T>): Promise<T> {
+    return this.scope.run('outside', async () => work());
+  }
+
+  afterCommit(work: () => unknown): Promise<void> {
+    const { open } = this;
+    open?.transaction.hookLevels.push(open);
+    return this.afterCompletion((isCommitted) => (isCommitted ? work() : undefined));
+  }
+
+  async afterCompletion(work: EndHook): Promise<void> {
+    const { open } = this;
+    if (open === undefined) return void (await this.outside(() => Promise.resolve(work(true))));
+    const hook = bindToCaller((isCommitted: boolean) => outsideOwn(() => work(isCommitted && isKept(open))));
+    await this.outside(() => open.transaction.addHook(hook));
+  }
+
+  /** The level of the calling code, unless its transaction has committed. */
+  protected get open(): Level | undefined {
+    const level = this.scope.getStore();
+    return typeof level === 'object' && level.transaction.status !== 'committed' ? level : undefined;
+  }
+
+  protected async runHooks(transaction: BufferedTransaction): Promise<void> {
+    this.scope.run('outside', () => transaction.runHooks());
+    await transaction.hooksDone;
+  }
+}

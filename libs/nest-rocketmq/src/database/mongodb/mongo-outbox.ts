@@ -1,0 +1,191 @@
+// The outbox needs no locks on sharding keys. A transaction that has read or overwritten the writes of another began after that one's commit, so
+// positions that are drawn while a transaction is open keep every order that the application can rely on.
+import { randomUUID } from 'node:crypto';
+import { InvalidInput, type Clock } from 'rocketmq-core/client';
+import { HELD_FIRST, heldDueBelow, heldUntil } from '../outbox/held-positions.js';
+import { outboxStateOf, OVERDUE_SECONDS, type OutboxCounts } from '../outbox/outbox-state.js';
+import {
+  BATCH_KEY_PREFIX,
+  type FailedOutboxPage,
+  type OutboxAttributes,
+  type OutboxMessage,
+  type OutboxUpkeep,
+} from '../outbox/outbox-store.js';
+import type { BatchStore, RowsLease } from '../outbox/relay-store.js';
+import type { OutboxScope, OutboxState } from '../../supervision/supervised-store.js';
+import { UPKEEP_TIMEOUT_MS } from '../unit-of-work/unit-of-work.js';
+import { inMs, updateAndGet, type Document, type Session } from './driver.js';
+import { isOwn, MongoRelayRows, ownRows, type OutboxParts } from './mongo-relay-rows.js';
+import { coalesced, LOCAL } from './mongo-server.js';
+
+/** Two relays at once cause only duplicates, because each sends a key from its oldest row. A lock in a transaction would outlast a killed relay by far. */
+const LEASE_MS = 15_000;
+
+const WAITING = { isFailed: false, isDelayed: false, position: { $gt: 0 } };
+
+function rowOf({ id, topic, body, orderingKey, attributes }: OutboxMessage): Document {
+  const { destinations = [], shardingKey, deliverAt, delayTimeLevel } = attributes;
+  const route = { topic, orderingKey, shardingKey, destinations, namespace: destinations[0]?.split('@')[0]?.replace(/^.*:/, '') };
+  return {
+    _id: id,
+    ...route,
+    isFailed: false,
+    isDelayed: (deliverAt ?? delayTimeLevel) !== undefined,
+    attributes: JSON.stringify(attributes),
+    body,
+  };
+}
+
+/** Without a transaction, the driver would commit the insert of a session on its own. @throws InvalidInput */
+export function assertInTransaction(session: unknown): void {
+  if ((session as Partial<Session> | null | undefined)?.inTransaction?.() !== true)
+    throw new InvalidInput('transaction', 'outbox.add requires a MongoDB session whose transaction is open');
+}
+
+/** Adds messages to the outbox collection, leases it to one relay at a time, and reports on it. */
+export class MongoOutbox implements BatchStore, OutboxUpkeep {
+  onAppend: (() => void) | undefined;
+  onCommit: (() => void) | undefined;
+  private readonly owner = randomUUID();
+  private lastBatch: MongoRelayRows | undefined;
+
+  /**
+   * Returns the first position for each count. The counter is updated outside the transactions, which would all conflict on it. It never falls behind
+   * the server's time in microseconds, so it survives its own loss. The commit that follows makes the update durable.
+   */
+  private readonly draw = coalesced(async (counts: number[]) => {
+    const { server } = this.parts;
+    const total = counts.reduce((sum, count) => sum + count, 0);
+    const $set = { next: { $add: [{ $max: ['$next', { $multiply: [{ $toDouble: '$$NOW' }, 1000] }] }, total] }, at: '$$NOW' };
+    const row = await server.run((options) => updateAndGet(server.locks, 'position', [{ $set }], { ...options, ...LOCAL, upsert: true }));
+    let next = Number(row?.next) - total;
+    return { firsts: counts.map((count) => (next += count) - count), addedAt: row?.at };
+  });
+
+  /** @param clock that of the connection, which decides when a held row is due */
+  constructor(
+    private readonly parts: OutboxParts,
+    private readonly clock: Clock,
+  ) {}
+
+  /** @param hasBegun whether the server knows the transaction. The relay must find it there from the moment at which it has positions */
+  async insert(messages: readonly OutboxMessage[], options: Document, hasBegun: boolean): Promise<void> {
+    const { rows } = this.parts;
+    if (messages.length === 0) return;
+    if (!hasBegun) await rows.findOne({ _id: '' }, options);
+    const [{ firsts, addedAt }, caller] = await this.draw(messages.length);
+    const documents = messages.map((message, at) => ({ ...rowOf(message), position: Number(firsts[caller]) + at, addedAt }));
+    assertInTransaction(options.session);
+    await rows.insertMany(documents, options);
+  }
+
+  async withLease<T>(work: (lease: RowsLease) => Promise<T>): Promise<T | undefined> {
+    const { parts, owner } = this;
+    const { server } = parts;
+    // An idle relay only reads.
+    const isEmpty = this.lastBatch?.hasLoaded !== true && !(await this.hasDueRows());
+    this.lastBatch = undefined;
+    let endMs = server.clock.monotonic() + LEASE_MS;
+    if (!isEmpty && !(await this.takeLease())) return undefined;
+    try {
+      return await work({
+        get lost() {
+          return server.clock.monotonic() > endMs;
+        },
+        relayRows: (scope) => Promise.resolve((this.lastBatch = new MongoRelayRows(parts, scope, isEmpty))),
+        firstHeldAt: (scope) => this.firstHeldAt(scope),
+      });
+    } finally {
+      endMs = -Infinity;
+      if (!isEmpty)
+        await server.run((options) => server.locks.updateOne({ _id: 'relay', owner }, { $unset: { until: 1 } }, { ...options, ...LOCAL }));
+    }
+  }
+
+  async keyedTopics(): Promise<string[]> {
+    const pipeline = [
+      { $match: { ...WAITING, orderingKey: { $type: 'string', $not: new RegExp(`^${BATCH_KEY_PREFIX}`) } } },
+      { $group: { _id: '$topic' } },
+    ];
+    const { server, rows } = this.parts;
+    return (await server.run((options) => rows.aggregate(pipeline, options).toArray(), UPKEEP_TIMEOUT_MS)).map(({ _id }) => _id);
+  }
+
+  async lastWaiting(scope: OutboxScope, orderingKey: string, upTo: number): Promise<number | undefined> {
+    const { server, rows } = this.parts;
+    const filter = { ...WAITING, position: { $gt: 0, $lte: upTo }, orderingKey, ...ownRows(scope) };
+    const last = { ...LOCAL, sort: { position: -1 }, projection: { position: 1 } };
+    return (await server.run((options) => rows.findOne(filter, { ...options, ...last })))?.position;
+  }
+
+  async backlog(scope: OutboxScope): Promise<OutboxState> {
+    const { server, rows } = this.parts;
+    const tried = { $gt: ['$lastError', null] };
+    const isDue = { $or: [{ $gt: ['$position', 0] }, { $lt: ['$position', heldDueBelow(scope.nowMs)] }, tried] };
+    const [own, age] = [isOwn(scope), { $subtract: ['$$NOW', '$addedAt'] }];
+    const [due, old] = [{ $and: [{ $not: '$isFailed' }, isDue] }, { $gt: [age, OVERDUE_SECONDS * 1000] }];
+    const where = (value: unknown, ...$and: unknown[]) => ({ $cond: [{ $and }, value, null] });
+    const $group = {
+      _id: null,
+      waiting: { $sum: where(1, own, due) },
+      held: { $sum: where(1, own, { $not: '$isFailed' }, { $not: isDue }) },
+      failed: { $sum: where(1, own, '$isFailed') },
+      stuck: { $sum: where(1, old, own, due, tried) },
+      stranded: { $sum: where(1, old, { $not: own }, due) },
+      strandedFor: { $min: where({ $first: '$destinations' }, old, { $not: own }, due) },
+      oldestAgeMs: { $max: where(age, own, due) },
+    };
+    const [counts] = await server.run((options) => rows.aggregate<OutboxCounts>([{ $group }], options).toArray(), UPKEEP_TIMEOUT_MS);
+    return outboxStateOf(counts ?? { waiting: 0, held: 0, failed: 0, stuck: 0, stranded: 0, strandedFor: null, oldestAgeMs: null });
+  }
+
+  async listFailed(scope: OutboxScope, limit: number, after = HELD_FIRST): Promise<FailedOutboxPage> {
+    const filter = { isFailed: true, position: { $gt: after }, ...ownRows(scope) };
+    const page = { sort: { position: 1 }, limit: limit + 1, projection: { body: 0 } };
+    const rows = await this.parts.server.run((options) => this.parts.rows.find(filter, { ...options, ...page }).toArray());
+    const messages = rows.slice(0, limit).map(({ _id: id, topic, orderingKey, shardingKey = orderingKey, failedAt, ...row }) => {
+      return { id, topic, shardingKey, failedAt, error: row.lastError ?? '', attributes: JSON.parse(row.attributes) as OutboxAttributes };
+    });
+    return { messages, next: rows.length > limit ? String(rows[limit - 1]?.position) : undefined };
+  }
+
+  resolve(scope: OutboxScope, ids: readonly string[], action: 'retry' | 'discard', topic?: string): Promise<number> {
+    const { server, rows } = this.parts;
+    const filter = {
+      _id: { $in: ids.map((id) => id.toLowerCase()) },
+      isFailed: true,
+      ...ownRows(scope),
+      ...(topic !== undefined && { topic }),
+    };
+    const retry = [{ $set: { isFailed: false, addedAt: '$$NOW' } }, { $unset: ['failedAt', 'lastError', 'nextAttemptAt'] }];
+    return server.run(async (options) =>
+      action === 'retry'
+        ? (await rows.updateMany(filter, retry, options)).matchedCount
+        : (await rows.deleteMany(filter, options)).deletedCount,
+    );
+  }
+
+  /** Once a majority has this write, the snapshot of the batch contains every earlier commit. */
+  private async takeLease(): Promise<boolean> {
+    const { server } = this.parts;
+    const isFree = { $or: [{ $lte: ['$until', '$$NOW'] }, { $eq: ['$owner', this.owner] }] };
+    const take = [{ $replaceWith: { $cond: [isFree, { _id: '$_id', owner: this.owner, until: inMs(LEASE_MS) }, '$$ROOT'] } }];
+    const lease = await server.run((options) => updateAndGet(server.locks, 'relay', take, { ...options, upsert: true }));
+    return lease?.owner === this.owner;
+  }
+
+  private async hasDueRows(): Promise<boolean> {
+    const $or = [{ $lt: heldDueBelow(this.clock.now()) }, { $gt: 0 }].map((position) => ({ isFailed: false, position }));
+    return (await this.firstPosition({ $or })) !== undefined;
+  }
+
+  private async firstHeldAt(scope: OutboxScope): Promise<number> {
+    return heldUntil((await this.firstPosition({ isFailed: false, position: { $lt: 0 }, ...ownRows(scope) })) ?? 0);
+  }
+
+  private async firstPosition(filter: Document): Promise<number | undefined> {
+    const { server, rows } = this.parts;
+    const first = { ...LOCAL, sort: { position: 1 }, projection: { position: 1 } };
+    return (await server.run((options) => rows.findOne(filter, { ...options, ...first })))?.position;
+  }
+}

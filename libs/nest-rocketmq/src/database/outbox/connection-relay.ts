@@ -1,0 +1,39 @@
+import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
+import { clientLogger } from '../../telemetry/core-logger.js';
+import { ConnectionTransport } from './connection-transport.js';
+import type { Destinations } from './destinations.js';
+import { OutboxRelay, type RelayOptions, type RelayParts } from './relay-loop.js';
+import type { BatchStore } from './relay-store.js';
+
+/** Adds a relay that sends through the connection, and starts and stops with it. */
+export function addRelay(
+  connection: RocketMQConnection,
+  destinations: Destinations,
+  store: RelayParts['store'] | BatchStore,
+  options: (RelayOptions & Pick<RelayParts, 'beforeStop'>) | false = {},
+): void {
+  if (options === false) return;
+  connection.stores.hasRelay = true;
+  const progress = { sent: 0, waiting: async () => (await connection.stores.backlog())?.waiting ?? 0 };
+  const transport = new ConnectionTransport(connection, progress);
+  const send: RelayParts['send'] = (message, shardingKey, messageId) =>
+    transport.send({ message, shardingKey, messageId, isJoined: false });
+  const { beforeStop } = options;
+  const logger = clientLogger(OutboxRelay.name, connection.log);
+  const { destinations: names, orderedNamespace } = destinations.scope;
+  connection.stores.addTask(
+    new OutboxRelay({
+      store,
+      options,
+      send,
+      transport,
+      logger,
+      clock: connection.clock,
+      destinations: names,
+      orderedNamespace,
+      beforeStop,
+    }),
+  );
+  const unwatch = connection.options.watchRelay?.(progress);
+  if (unwatch !== undefined) connection.stores.addTask({ start: () => undefined, stop: () => Promise.resolve(unwatch()) });
+}

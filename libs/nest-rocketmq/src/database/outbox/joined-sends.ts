@@ -1,0 +1,152 @@
+import { randomUUID } from 'node:crypto';
+import { isProxy } from 'node:util/types';
+import { InvalidInput, isInvalidInput, SendFailed, type SendResult } from 'rocketmq-core/client';
+import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
+import { OUTBOX_HANDLE, type JoinedMessage, type StoreMessages } from '../../connection/send-route.js';
+import type { ManagedScope, SendScope } from '../../connection/send-scope.js';
+import { isRolledBack, joinRefusal } from '../../common/errors.js';
+import { listenerWarnings } from '../../listener/listener-warnings.js';
+import { messageIdOf } from '../../listener/message-ids.js';
+import type { Destinations } from './destinations.js';
+import { withExcusedRejection } from '../../common/excused-rejection.js';
+import type { OrderedTopics } from './ordered-topics.js';
+import { BATCH_KEY_PREFIX, type OutboxMessage } from './outbox-store.js';
+import { rowMaker } from './stored-message.js';
+import type { OpenTransaction } from '../unit-of-work/open-transaction.js';
+import type { UnitOfWork } from '../unit-of-work/unit-of-work.js';
+
+/** @param turn the position of the call among all sends, which decides the order of a key within the transaction */
+export type Append = (messages: readonly OutboxMessage[], turn: number) => Promise<void>;
+
+export interface Outbox {
+  append(transaction: unknown, ...call: Parameters<Append>): Promise<void>;
+}
+
+const DISCARDED =
+  'sent a message after its transaction had failed, so the message was discarded. To send from an exception filter or a background task, use database.outside()';
+const REMEDY = 'send the message in database.afterCommit(), or in database.outside() if it has to leave at once';
+const SELECTOR = `a send with a selector cannot join the transaction, because the outbox cannot store a function. Use shardingKey, or ${REMEDY}`;
+
+/** Delays the commit. A send that is refused because its inner transaction has rolled back does not fail the outer one. */
+async function hold<T>(transaction: OpenTransaction, send: Promise<T>): Promise<T> {
+  await transaction.keepOpen(send.catch((error: unknown) => (isRolledBack(error) ? undefined : send)));
+  return send;
+}
+
+function refuse(transaction: OpenTransaction | undefined, text: string): never {
+  const error = joinRefusal(text);
+  transaction?.fail(error);
+  throw error;
+}
+
+/** Turns the sends inside the transactions of one database into rows of its outbox. */
+export class JoinedSends implements ManagedScope {
+  private readonly warn = listenerWarnings('RocketMQDatabaseModule');
+  private readonly rowOf: ReturnType<typeof rowMaker>;
+  private turns = 0;
+  /** Undefined in the stand-in database, whose commits wait for the relay. */
+  topics: OrderedTopics | undefined;
+
+  constructor(
+    private readonly connection: RocketMQConnection,
+    private readonly destinations: Destinations,
+    private readonly transactions: UnitOfWork,
+    private readonly outbox: Outbox,
+  ) {
+    this.rowOf = rowMaker(connection);
+  }
+
+  takesSends(): boolean {
+    return this.transactions.managed !== undefined;
+  }
+
+  readonly join: SendScope['join'] = (...send) => {
+    const { managed, current } = this.transactions;
+    if (managed === undefined) return send[2]();
+    return this.following(managed, (...call) => this.outbox.append(managed.client ?? current, ...call)).join(...send);
+  };
+
+  refuse(text: string): void {
+    refuse(this.transactions.managed, text);
+  }
+
+  /** Returns the scope for the sends in one transaction. */
+  following(transaction: OpenTransaction, append: Append): SendScope {
+    const join: SendScope['join'] = (sender, joined, alone) => {
+      const store = this.storeOf(transaction, append);
+      if (transaction.status === 'failed') this.warn(DISCARDED);
+      const write = async () => {
+        transaction.assertOpen();
+        if (this.destinations.reaches(sender)) return joined(store);
+        return refuse(
+          transaction,
+          `a send on the connection "${sender.name}" cannot join the transaction, because the outbox belongs to another cluster or namespace. ` +
+            `If only the addresses differ, add them to relay.namesrvAliases. Otherwise, ${REMEDY}`,
+        );
+      };
+      const sent = Promise.resolve(transaction.route(() => hold(transaction, write()), alone));
+      const isExcused = (error: unknown, isAwaited: boolean | undefined) => {
+        if (isRolledBack(error)) return true;
+        // Nobody can handle this error, and the writes must not commit without their message.
+        if (isAwaited === false && transaction.status === 'open') transaction.fail(error);
+        // The transaction reports its own failure, so the send must not end the process as well.
+        return transaction.status === 'failed';
+      };
+      return withExcusedRejection(sent, isExcused, isProxy(sender));
+    };
+    return { join, refuse: (text) => refuse(transaction, text) };
+  }
+
+  /** Returns the store for the messages of one call. */
+  storeOf(transaction: OpenTransaction | undefined, append: Append): StoreMessages {
+    const turn = (this.turns += 1);
+    const add: StoreMessages['add'] = async (messages) => {
+      if (messages.some(({ options }) => options.selector !== undefined)) refuse(transaction, SELECTOR);
+      const rows = this.rowsOf(messages);
+      await append(rows, turn).catch((error: unknown) => {
+        // Usually nobody looks at the result of `emit`, and the writes must not commit without their message.
+        if (!isInvalidInput(error) && !isRolledBack(error)) transaction?.fail(error);
+        throw error;
+      });
+      return rows.map((row) => this.resultOf(row));
+    };
+    const keepOrder = (topic: string) => {
+      // Only the commit waits, so that the waits for several topics overlap with each other and with the work.
+      const notice = transaction && this.topics?.add(topic);
+      if (notice !== undefined) void transaction?.keepOpen(notice);
+    };
+    return { transaction, add, keepOrder };
+  }
+
+  private rowsOf(messages: readonly JoinedMessage[]): OutboxMessage[] {
+    // A direct batch arrives in one queue, in order. With `fifoShardingKey`, however, a key would change the type of its messages.
+    const needsKey = messages.length > 1 && this.connection.options.producer?.fifoShardingKey !== true;
+    const batchKey = needsKey ? BATCH_KEY_PREFIX + randomUUID() : undefined;
+    return messages.map(({ message, options, repeatableId }) => {
+      this.check(options);
+      const { messageId, shardingKey } = options;
+      const row = this.rowOf(message, shardingKey ?? batchKey, this.destinations.joined, repeatableId);
+      return messageId === undefined ? row : { ...row, attributes: { ...row.attributes, messageId } };
+    });
+  }
+
+  private check({ messageId, signal }: JoinedMessage['options']): void {
+    if (messageId !== undefined && !/^[0-9A-F]{32,56}$/.test(messageId))
+      throw new InvalidInput('messageId', 'a message id must consist of 32 to 56 uppercase hexadecimal digits');
+    if (signal?.aborted === true)
+      throw new SendFailed('the send was aborted', { reason: 'aborted', outcome: 'failed', attempts: 0, cause: signal.reason });
+  }
+
+  /** No broker has seen the message yet, so the fields that a broker provides are empty or -1. */
+  private resultOf({ id, topic, attributes }: OutboxMessage): SendResult {
+    const result: SendResult = {
+      status: 'SEND_OK',
+      messageId: attributes.messageId ?? messageIdOf(attributes.repeatableId ?? id) ?? id,
+      offsetMessageId: '',
+      queue: { topic, brokerName: '', queueId: -1 },
+      queueOffset: -1,
+      regionId: '',
+    };
+    return attributes.deliverAt === undefined ? result : { ...result, recallHandle: OUTBOX_HANDLE };
+  }
+}

@@ -1,0 +1,90 @@
+import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
+import { asSend, scopeOfSend, type SendScope } from '../../connection/send-scope.js';
+import { clientLogger } from '../../telemetry/core-logger.js';
+import type { OwnTransaction } from '../unit-of-work/own-transaction.js';
+import type { UnitOfWork } from '../unit-of-work/unit-of-work.js';
+import { addRelay } from './connection-relay.js';
+import type { Destinations } from './destinations.js';
+import { JoinedSends, type Append, type Outbox } from './joined-sends.js';
+import { MissingRelay } from './missing-relay.js';
+import { OrderedSends } from './ordered-sends.js';
+import { OrderedTopics, type TopicMarks } from './ordered-topics.js';
+import type { OutboxMessage, OutboxUpkeep, WithRows } from './outbox-store.js';
+import type { RelayOptions } from './relay-loop.js';
+import type { BatchStore } from './relay-store.js';
+
+interface Parts {
+  readonly connection: RocketMQConnection;
+  readonly destinations: Destinations;
+  readonly transactions: UnitOfWork;
+  readonly outbox: Outbox & {
+    assertStorable?(message: OutboxMessage): void;
+    /** A database in which the application can hold all connections has these two. */
+    appendAlone?(messages: readonly OutboxMessage[]): Promise<void>;
+    readPromptly?<T>(read: (rows: OutboxUpkeep) => Promise<T>): Promise<T | undefined>;
+  };
+  readonly store: BatchStore;
+  readonly withRows: WithRows;
+  readonly marks: TopicMarks;
+  readonly relay: RelayOptions | false | undefined;
+  /** Whether a transaction occupies the only connection, so that nothing else reaches the database before its end. */
+  readonly hasOneConnection?: boolean;
+}
+
+/** Connects the three ways in which an ordinary send reaches the outbox of a real database, and the relay that takes it from there. */
+export class OutboxSends {
+  readonly topics: OrderedTopics;
+  /** For the sends in the module's own transactions. */
+  readonly joined: JoinedSends;
+  private readonly ordered: OrderedSends;
+  private readonly missingRelay: MissingRelay | undefined;
+
+  constructor(private readonly parts: Parts) {
+    const { connection, destinations, transactions, outbox, withRows, marks, hasOneConnection = false } = parts;
+    const logger = clientLogger('RocketMQDatabaseModule', connection.log);
+    // RocketMQTestingModule starts a cluster that no other process knows.
+    const isShared = !hasOneConnection && connection.options.watchRelay === undefined;
+    const topics = (this.topics = new OrderedTopics({
+      marks,
+      waitingTopics: () => withRows((rows) => rows.keyedTopics()),
+      isShared,
+      logger,
+    }));
+    const sends = (this.joined = new JoinedSends(connection, destinations, transactions, outbox));
+    sends.topics = topics;
+    if (parts.relay === false) this.missingRelay = new MissingRelay(() => withRows((rows) => rows.backlog(destinations.scope)), logger);
+    connection.sendOrder = this.ordered = new OrderedSends({
+      destinations,
+      topics,
+      sends,
+      assertStorable: (message) => outbox.assertStorable?.(message),
+      insert: async (messages) => {
+        await (outbox.appendAlone?.(messages) ?? transactions.runOrJoin((transaction) => outbox.append(transaction, messages, 0), {}));
+        this.missingRelay?.noteCommit();
+      },
+      isBlocked: () => hasOneConnection && scopeOfSend() !== undefined,
+      lastWaiting: (key, upTo) => {
+        const read = (rows: OutboxUpkeep) => rows.lastWaiting(destinations.scope, key, upTo);
+        return outbox.readPromptly?.(read) ?? withRows(read);
+      },
+    });
+  }
+
+  /** Returns the scope for the sends in a transaction that the application has opened with its library alone. */
+  following(own: OwnTransaction, append: Append): SendScope {
+    const onCommitted = () => {
+      this.parts.store.onCommit?.();
+      this.missingRelay?.noteCommit();
+    };
+    const scope = this.joined.following(own, (...call) => ((own.onCommitted = onCommitted), append(...call)));
+    return { ...scope, join: (sender, joined, alone) => scope.join(sender, (store) => asSend(() => joined(store)), alone) };
+  }
+
+  /** The relay and the other tasks run from the successful check of the stores until the shutdown. */
+  addTasks(): void {
+    const { connection, destinations, store, relay } = this.parts;
+    const stopSends = () => this.ordered.stop().then(() => this.missingRelay?.stop());
+    if (relay === false) connection.stores.addTask({ start: () => undefined, stop: stopSends });
+    else addRelay(connection, destinations, store, { ...relay, beforeStop: stopSends });
+  }
+}

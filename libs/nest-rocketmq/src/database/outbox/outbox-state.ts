@@ -1,0 +1,46 @@
+import type { ApplicationProblem } from 'rocketmq-core/client';
+import type { OutboxState } from '../../supervision/supervised-store.js';
+
+/** A row that has been due for this long is reported: as stuck if its sends fail, and as abandoned if it has another destination. */
+export const OVERDUE_SECONDS = 60;
+
+export interface OutboxCounts extends Readonly<Record<'waiting' | 'held' | 'failed' | 'stuck' | 'stranded', number>> {
+  /** The destination of one of the stranded rows. */
+  readonly strandedFor: string | null;
+  readonly oldestAgeMs: number | null;
+}
+
+function problemsOf(
+  { failed, stuck, abandoned, unrelayed }: Record<'failed' | 'stuck' | 'abandoned' | 'unrelayed', number>,
+  destination: string,
+): ApplicationProblem[] {
+  const problems = [
+    ['outbox-failed', failed, 'were permanently rejected. List them with outbox.listFailed, then retry or discard them'],
+    ['outbox-retrying', stuck, `have been failing for more than ${OVERDUE_SECONDS} s. See the log or the last_error column for the cause`],
+    [
+      'outbox-waiting',
+      unrelayed,
+      `are waiting for a relay, the oldest for more than ${OVERDUE_SECONDS} s. Check that a process runs the relay`,
+    ],
+    [
+      'outbox-stranded',
+      abandoned,
+      `belong to another cluster or namespace (${destination.replace(/^([a-z]+:)?@?/, '')}), and have been waiting for its relay to send them for more than ${OVERDUE_SECONDS} s. ` +
+        'If only the name server address has changed, add the old address to relay.namesrvAliases',
+    ],
+  ] as const;
+  return problems.flatMap(([kind, count, text]) => (count > 0 ? [{ kind, text: `messages in the outbox ${text} (count: ${count})` }] : []));
+}
+
+export function outboxStateOf({ waiting, held, failed, stuck, stranded, ...counts }: OutboxCounts): OutboxState {
+  const oldestAgeMs = Math.max(0, counts.oldestAgeMs ?? 0);
+  const unrelayed = stuck === 0 && oldestAgeMs > OVERDUE_SECONDS * 1000 ? waiting : 0;
+  return {
+    waiting,
+    failed,
+    ...(held > 0 && { held }),
+    ...(stranded > 0 && { stranded }),
+    oldestAgeMs,
+    problems: problemsOf({ failed, stuck, unrelayed, abandoned: stranded }, counts.strandedFor ?? ''),
+  };
+}

@@ -1,0 +1,43 @@
+import { isConflict } from '../../../supervision/driver-errors.js';
+import type { OwnTransaction } from '../../unit-of-work/own-transaction.js';
+
+/**
+ * After a deadlock, MySQL has rolled the transaction back, and commits each later statement alone, including one that is already waiting in the
+ * driver. So a message is written only when the results of the application's earlier statements are known.
+ */
+export class DeadlockWatch {
+  private readonly running = new Set<Promise<void>>();
+
+  constructor(private readonly own: OwnTransaction) {}
+
+  /** Notes that a statement is sent. @returns the function that takes its error, if there is one, when it has ended */
+  begin(): (error?: unknown) => void {
+    let end: () => void;
+    const ended = new Promise<void>((resolve) => (end = resolve));
+    this.running.add(ended);
+    return (error) => {
+      if (error && isConflict(error)) this.own.conflict ??= error as Error;
+      this.running.delete(ended);
+      end();
+    };
+  }
+
+  /** Sends a statement that must not run outside the transaction. */
+  async guard<T>(send: () => Promise<T>): Promise<T> {
+    const { own, running } = this;
+    while (running.size > 0) await Promise.all(running);
+    if (own.conflict === undefined) return send();
+    own.fail(own.conflict);
+    throw own.conflict;
+  }
+
+  /** For a library that does not show which statements write messages. Once the transaction has a send or a hook, all of them take turns. */
+  run<T>(send: () => Promise<T>): Promise<T> {
+    const watched = () => {
+      const [end, sent] = [this.begin(), send()];
+      void sent.then(() => end(), end);
+      return sent;
+    };
+    return this.own.isUsed ? this.guard(watched) : watched();
+  }
+}

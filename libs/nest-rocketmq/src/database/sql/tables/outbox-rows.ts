@@ -1,0 +1,76 @@
+import { HELD_FIRST, heldUntil } from '../../outbox/held-positions.js';
+import { outboxStateOf } from '../../outbox/outbox-state.js';
+import type { Query } from '../base/database-adapter.js';
+import { textOf, type BacklogRow, type OutboxSql, type StoredRow } from '../base/dialect.js';
+import type { OutboxScope, OutboxState } from '../../../supervision/supervised-store.js';
+import type { FailedOutboxPage, OutboxAttributes, OutboxUpkeep } from '../../outbox/outbox-store.js';
+import { STATEMENT_ROWS } from './outbox-writer.js';
+import { rowScopeOf, SqlRelayRows, type KeepSent } from './relay-rows.js';
+
+const attributesOf = (row: StoredRow) => JSON.parse(textOf(row.attributes)) as OutboxAttributes;
+const keyOf = ({ ordering_key: key }: StoredRow) => (key === null ? undefined : textOf(key));
+
+/** Reads and changes the messages of an outbox table on one connection. */
+export class OutboxRows implements OutboxUpkeep {
+  constructor(
+    private readonly sql: OutboxSql,
+    private readonly query: Query,
+    private readonly keep?: KeepSent,
+  ) {}
+
+  forRelay(scope: OutboxScope): SqlRelayRows {
+    return new SqlRelayRows(this.sql, this.query, scope, this.keep);
+  }
+
+  /** The time at which the first held row becomes due, or Infinity if no row is held. */
+  async firstHeldAt({ destinations }: OutboxScope): Promise<number> {
+    const range = { heldAfter: HELD_FIRST - 1, after: Number.MAX_SAFE_INTEGER, limit: 1, bodyBytesMax: -1 };
+    const rows = await this.sql.scan(this.query, { destinations, heldDueBelow: 0 }, range);
+    const position = Math.min(...rows.map((row) => Number(row.position)));
+    return heldUntil(position);
+  }
+
+  keyedTopics(): Promise<string[]> {
+    return this.sql.keyedTopics(this.query);
+  }
+
+  async lastWaiting(scope: OutboxScope, key: string, upTo: number): Promise<number | undefined> {
+    const position = await this.sql.lastWaiting(this.query, rowScopeOf(scope), key, upTo);
+    return position === undefined ? undefined : Number(position);
+  }
+
+  async backlog(scope: OutboxScope): Promise<OutboxState> {
+    const row: Partial<BacklogRow> = (await this.sql.backlog(this.query, rowScopeOf(scope))) ?? {};
+    return outboxStateOf({
+      waiting: Number(row.waiting),
+      held: Number(row.held),
+      failed: Number(row.failed),
+      stuck: Number(row.stuck),
+      stranded: Number(row.abandoned),
+      strandedFor: textOf(row.abandoned_for ?? ''),
+      oldestAgeMs: Number(row.age_ms),
+    });
+  }
+
+  async listFailed(scope: OutboxScope, limit: number, after = HELD_FIRST): Promise<FailedOutboxPage> {
+    const rows = await this.sql.failed(this.query, rowScopeOf(scope), { after, limit: limit + 1 });
+    const messages = rows.slice(0, limit).map((row) => {
+      const attributes = attributesOf(row);
+      const about = { id: row.id, topic: textOf(row.topic), shardingKey: keyOf(row) ?? attributes.shardingKey, attributes };
+      return { ...about, error: textOf(row.last_error ?? ''), failedAt: new Date(Number(row.failed_ms)) };
+    });
+    return { messages, next: rows.length > limit ? String(rows[limit - 1]?.position) : undefined };
+  }
+
+  /** @returns how many of the ids belong to failed messages of the scope, and of `topic` if it is given */
+  async resolve(scope: OutboxScope, allIds: readonly string[], action: 'retry' | 'discard', topic?: string): Promise<number> {
+    let count = 0;
+    for (let at = 0; at < allIds.length; at += STATEMENT_ROWS) {
+      const ids = allIds.slice(at, at + STATEMENT_ROWS);
+      const rows = await this.sql.failed(this.query, rowScopeOf(scope), { after: HELD_FIRST, limit: ids.length, ids });
+      const handles = rows.filter((row) => topic === undefined || textOf(row.topic) === topic).map(({ handle }) => String(handle));
+      if (handles.length > 0) count += await this.sql.resolve(this.query, handles, action);
+    }
+    return count;
+  }
+}

@@ -1,0 +1,223 @@
+import { rowsOf, type Query } from '../base/database-adapter.js';
+import type { CommitSteps, OutboxSql } from '../base/dialect.js';
+import type { OutboxScope, OutboxState } from '../../../supervision/supervised-store.js';
+import { sqlAt, type TablePlace } from './table-location.js';
+import { Table } from './table.js';
+import type { TransactionRunner } from '../runner/transaction-runner.js';
+import type { ManagedTransaction } from '../runner/managed-transaction.js';
+import { EFFECT_STATEMENT } from '../base/interception.js';
+import { OUTBOX_PLACEHOLDER } from '../joining/postponed-sends.js';
+import { readIsolationLevel } from '../joining/server-session.js';
+import { watchCommit } from '../adapters/commit-watch.js';
+import { OutboxRows } from './outbox-rows.js';
+import { WITH_ROWS, RELAY_IDLE_SECONDS, type OutboxMessage, type OutboxUpkeep, type WithRows } from '../../outbox/outbox-store.js';
+import { appendRows, sendWriter } from './outbox-writer.js';
+import type { BatchStore, RowsLease } from '../../outbox/relay-store.js';
+import type { Append } from '../../outbox/joined-sends.js';
+import type { OwnTransaction } from '../../unit-of-work/own-transaction.js';
+import { onAnyConnection } from '../runner/spare-connection.js';
+import type { SentTable } from './sent-table.js';
+import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
+
+/** A slow batch ends early, so that its results are stored before the database closes the silent connection. */
+const BATCH_MS = (RELAY_IDLE_SECONDS * 1000) / 4;
+
+/** After an error, PostgreSQL refuses every statement until the transaction or a savepoint is rolled back. Prisma has the code only in its message. */
+const isAborted = (error: unknown) => (Object(error) as { code?: unknown }).code === '25P02' || String(error).includes('25P02');
+
+const withoutDeferring = (query: Query): Query =>
+  Object.assign((text: string, values?: unknown[]) => query(text, values), { resets: query.resets });
+
+/** The outbox on a DatabaseAdapter. Each batch of the relay is one transaction, which needs no session and so works with every ORM and pooler. */
+export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore {
+  onAppend: (() => void) | undefined;
+  onCommit: (() => void) | undefined;
+  /** False for a user who may not delete, and so cannot move rows. */
+  mayReorder = true;
+  /** Whether messages have been committed since the last batch began. */
+  private hasNewCommit = false;
+  private hasBatchFailed = false;
+  private readonly followed = new WeakMap<OwnTransaction, { readonly query: Query; readonly steps: CommitSteps }>();
+  private relayLevel: 'REPEATABLE READ' | undefined;
+  private readonly reportEnd = (isCommitted: boolean) => {
+    this.hasNewCommit ||= isCommitted;
+    if (isCommitted) this.onCommit?.();
+  };
+
+  constructor(
+    runner: TransactionRunner<Tx>,
+    table: string | TablePlace,
+    private readonly sent?: SentTable<Tx>,
+  ) {
+    super(
+      runner,
+      sqlAt(table, (name, lockName) => runner.dialect.outbox(name, lockName)),
+    );
+  }
+
+  readonly [WITH_ROWS]: WithRows = (work) => this.runner.maintain((query) => work(new OutboxRows(this.sql, query)), UPKEEP_TIMEOUT_MS);
+
+  /** The relay keeps the default isolation level, unless MySQL would show it uncommitted messages at that level. */
+  override async check(): Promise<void> {
+    await super.check();
+    const { dialect, guard } = this.runner.owner.adapter;
+    if (dialect !== 'mysql') return;
+    const level = guard?.isolationLevel ?? (await this.runner.maintain((query) => readIsolationLevel(dialect, query), UPKEEP_TIMEOUT_MS));
+    if (level === 'READ UNCOMMITTED') this.relayLevel = 'REPEATABLE READ';
+  }
+
+  /** @throws InvalidInput */
+  assertStorable(message: OutboxMessage): void {
+    this.sql.assertStorable?.(message);
+  }
+
+  /** Returns the function that adds the sends of a transaction which the application has opened with its library alone. */
+  follow(own: OwnTransaction): Append {
+    const query = own.connection ?? this.runner.queryIn(own.client as Tx);
+    const steps: CommitSteps = new Map();
+    this.followed.set(own, { query, steps });
+    own.beforeCommit = async () => {
+      // Hooks must not take the COMMIT of an aborted transaction for a success, and the library does not show its result.
+      if (own.hasHooks && own.connection === undefined && this.runner.owner.adapter.dialect === 'postgres') await query('SELECT 1');
+      for (const step of steps.values()) await step.run(query);
+    };
+    const write: Append = async (messages, turn) => {
+      for (const message of messages) this.assertStorable(message);
+      const rows = messages.map((message) => ({ ...message, turn }));
+      try {
+        if (own.state.isOpen) await appendRows(this.sql, query, rows, () => Promise.resolve(this.mayReorder ? steps : undefined));
+      } catch (error) {
+        // The rollback that has begun or must follow withdraws the message anyway, and its own error says more.
+        if (!own.state.hasFailed && !isAborted(error)) throw error;
+      }
+      if (!own.hasKnownEnd) this.onAppend?.();
+    };
+    // `pg` warns about a connection on which several statements wait.
+    let last: Promise<unknown> = Promise.resolve();
+    return (...call) => {
+      const written = last.then(() => write(...call));
+      last = written.catch(() => undefined);
+      if (!own.hasStream) return written;
+      // The caller may not read on before its send has resolved, so only the commit waits for the row.
+      void own.keepOpen(written.catch((error: unknown) => own.fail(error)));
+      return Promise.resolve();
+    };
+  }
+
+  /** @param turn is given for a send that joins the current transaction */
+  async append(transaction: Tx, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
+    const own = this.runner.managedBy(transaction);
+    const [managed, query] = own === undefined ? [this.runner.managed, this.runner.queryIn(transaction)] : [own, own.query];
+    const rows = turn === undefined ? messages : messages.map((message) => ({ ...message, turn }));
+    for (const message of messages) this.assertStorable(message);
+    const isPostponed = managed !== undefined && (await this.postpone(managed, rows, turn === undefined ? query : undefined));
+    if (!isPostponed) await appendRows(this.sql, query, rows, () => this.commitStepsOf(transaction, query));
+    if (managed === undefined || turn === undefined) this.onAppend?.();
+    else managed.onClose(this.reportEnd);
+  }
+
+  /** Stores the messages of sends outside transactions. */
+  async appendAlone(messages: readonly OutboxMessage[]): Promise<void> {
+    await onAnyConnection(
+      this.runner.owner.adapter.watchedPool?.(),
+      (isWanted) => this.runner.run(async (transaction) => (isWanted() ? this.append(transaction, messages, 0) : undefined)),
+      (query) => sendWriter(this.sql, undefined).insertAtCommit(query, messages),
+    );
+    this.reportEnd(true);
+  }
+
+  /** Reads rows for a send that is waiting for the result. */
+  readPromptly<T>(read: (rows: OutboxUpkeep) => Promise<T>): Promise<T | undefined> {
+    return onAnyConnection(
+      this.runner.owner.adapter.watchedPool?.(),
+      (isWanted) => this[WITH_ROWS](async (rows) => (isWanted() ? read(rows) : undefined)),
+      (query) => read(new OutboxRows(this.sql, query)),
+    );
+  }
+
+  async withLease<T>(work: (lease: RowsLease) => Promise<T>): Promise<T | undefined> {
+    const { clock } = this.runner;
+    let endMs = Infinity;
+    let hasEnded = false;
+    const run = (query: Query) => {
+      const renewing: Query = async (text, values) => {
+        const result = await query(text, values);
+        endMs = clock.monotonic() + BATCH_MS;
+        return result;
+      };
+      const rows = new OutboxRows(this.sql, Object.assign(renewing, { defer: query.defer }), this.sent?.keep);
+      const lease: RowsLease = {
+        get lost() {
+          return hasEnded || clock.monotonic() > endMs;
+        },
+        relayRows: (scope) => Promise.resolve(rows.forRelay(scope)),
+        firstHeldAt: (scope) => rows.firstHeldAt(scope),
+      };
+      return work(lease);
+    };
+    const followsCommit = this.hasNewCommit;
+    this.hasNewCommit = false;
+    // The failure of a deferred statement costs the connection, and hides from the watchdog that its server is read-only.
+    const mayDefer = followsCommit && !this.hasBatchFailed;
+    const lockAndRun = (query: Query) => this.sql.asRelay(mayDefer ? query : withoutDeferring(query), run);
+    const { hasBatchFailed: hadFailed } = this;
+    try {
+      this.hasBatchFailed = true;
+      const result = await this.runner.maintain(lockAndRun, UPKEEP_TIMEOUT_MS, { followsCommit, isolationLevel: this.relayLevel });
+      // A refused lock shows nothing about the statements of a batch.
+      this.hasBatchFailed = hadFailed && result === undefined;
+      return result;
+    } finally {
+      hasEnded = true;
+    }
+  }
+
+  backlog(scope: OutboxScope): Promise<OutboxState> {
+    return this[WITH_ROWS]((rows) => rows.backlog(scope));
+  }
+
+  /**
+   * @param query of the object that `outbox.add` was given, which may belong to an inner transaction, or to a different one
+   * @returns false when the rows have to be inserted at once
+   */
+  private async postpone(managed: ManagedTransaction<Tx>, messages: readonly OutboxMessage[], query: Query | undefined): Promise<boolean> {
+    const sends = managed.postponedSends(() => sendWriter(this.sql, this.mayReorder ? managed.commitSteps : undefined));
+    // Once the commit has begun, nothing would insert postponed rows.
+    if (sends === undefined || (query !== undefined && !managed.state.isOpen)) return false;
+    const { state, owner, effects, root } = managed;
+    let isAdded = false;
+    const record = async (): Promise<undefined> => {
+      isAdded = true;
+      const inserting = sends.add(messages);
+      if (inserting !== undefined) await state.orFail(inserting);
+    };
+    if (query === undefined) await effects.repeatable(() => root.run(EFFECT_STATEMENT, record));
+    else {
+      const parent = owner.scope.getStore();
+      // Prisma and drizzle start a query only when it is awaited, which has to happen inside the frame.
+      await owner.scope.run({ ...parent, parent, placeholder: { state, record } }, async () => await query(OUTBOX_PLACEHOLDER));
+    }
+    return isAdded;
+  }
+
+  private async commitStepsOf(transaction: Tx, query: Query): Promise<CommitSteps | undefined> {
+    if (!this.mayReorder) return undefined;
+    const { runner } = this;
+    const { current: own } = runner.watch;
+    const sends = own && this.followed.get(own);
+    // The transaction's earlier sends move to the end of the table, so this message has to move with them.
+    if (sends?.steps.has(this.sql) === true && (await this.shareConnection(query, sends.query))) return sends.steps;
+    // Inside a `@Transactional()` method, `runner.current` is the object of the inner transaction.
+    const current = runner.managedBy(transaction) === undefined ? runner.current : transaction;
+    const steps = current === undefined ? undefined : runner.commitSteps(current);
+    if (current === undefined || steps === undefined) return watchCommit(transaction);
+    if (current === transaction) return steps;
+    // A nested or joined transaction is another object on the same connection, and its COMMIT is not the real one.
+    return (await this.shareConnection(query, runner.queryIn(current))) ? steps : watchCommit(transaction);
+  }
+
+  private async shareConnection(query: Query, other: Query): Promise<boolean> {
+    const idOf = async (on: Query) => rowsOf<{ id: string }>(await on(this.runner.dialect.connectionId))[0]?.id;
+    return (await idOf(query)) === (await idOf(other).catch(() => undefined));
+  }
+}

@@ -1,0 +1,15 @@
+import type { ModulesContainer } from '@nestjs/core';
+import type { DatabaseBackend } from '../backend/database-backend.js';
+import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
+import { addRelay } from '../outbox/connection-relay.js';
+import { RocketMQOutbox } from '../outbox/rocketmq-outbox.js';
+import { MemoryLimits } from './foreign-transactions.js';
+import { MemoryDatabase } from './memory-database.js';
+
+/** The backend of RocketMQTestingModule. @param client what the application receives as its transaction object */
+export function memoryBackend(client: unknown, connection: RocketMQConnection, modules: ModulesContainer): DatabaseBackend {
+  const database = new MemoryDatabase(client, connection, new MemoryLimits(modules));
+  const outbox = new RocketMQOutbox(connection, database, (transaction, write) => database.keepOpen(transaction, write));
+  addRelay(connection, outbox.destinations, database);
+  return { transactions: database, keys: database, outbox, decisions: database };
+}

@@ -1,0 +1,140 @@
+import { hostname } from 'node:os';
+import { young } from 'rocketmq-core/internal/base';
+import { InvalidInput, type ReceivedMessage } from 'rocketmq-core/client';
+import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
+import { warnUnlessSilenced } from '../../common/heuristic-warnings.js';
+import type { ListenerSettings } from '../../listener/listener-options.js';
+import { outboxAliasOf } from '../../listener/message-ids.js';
+import type { RocketMQContext } from '../../listener/rocketmq.context.js';
+import { fingerprintOf } from './fingerprint.js';
+import type { IdempotencyEntry } from './idempotency-store.js';
+import type { IdempotentOptions } from './idempotent-options.js';
+import { LASTING_KEY_MS, type Handling } from './repeatable-ids.js';
+import { isSuspectKey, suspectFingerprintOf } from './suspect-keys.js';
+import { numberOption } from 'rocketmq-core/internal/client';
+
+const TTL_MS = 24 * 60 * 60_000;
+/** Longer than the 72 hours for which brokers keep a message, so that a key outlasts a weekend without consumers and the resend of a dead letter. */
+const DATABASE_TTL_MS = 7 * TTL_MS;
+
+/**
+ * Names a broadcasting process across restarts, as the folder of its offsets does. Unless the application has chosen the address, the host name is
+ * added, because containers on different hosts often have the same one.
+ */
+function memberOf(connection: RocketMQConnection): string {
+  const { localId } = connection.unwrap().settings;
+  return connection.options.client?.clientIP === undefined ? `${hostname()} ${localId}` : localId;
+}
+
+export type Mutable<T> = { -readonly [Name in keyof T]: T[Name] };
+
+/** Adds what identifies a message beside its id. */
+function withIdentity(entry: Mutable<IdempotencyEntry>, message: ReceivedMessage, scoped: (key: string) => string): IdempotencyEntry {
+  const { messageId, properties } = message;
+  const alias = outboxAliasOf(properties);
+  if (alias === undefined || alias === messageId) entry.fingerprint = fingerprintOf(message, properties);
+  else entry.alias = scoped(alias);
+  return entry;
+}
+
+/** @throws InvalidInput */
+function revisionPrefixOf({ revision = 0 }: IdempotentOptions): string {
+  if (!/^\d+$/.test(String(revision)))
+    throw new InvalidInput('revision', `revision is ${revision}, but must be a whole number of at least 0`);
+  return String(revision) === '0' ? '' : `revision ${revision}/`;
+}
+
+/** Whether the key of an entry is a message id rather than the result of a key function. */
+export const isById = ({ fingerprint, alias, isSuspect }: IdempotencyEntry): boolean =>
+  isSuspect !== true && (fingerprint ?? alias) !== undefined;
+
+/** Makes the idempotency keys of one listener. Later releases must make the same keys, because the stored ones outlast an upgrade. */
+export class MessageKeys {
+  private readonly revisionPrefix: string;
+  readonly ttlMs: number;
+  private connection!: RocketMQConnection;
+  /** Set for a broadcasting listener, whose keys belong to this process. */
+  private member: string | undefined;
+  private hasWarned = false;
+
+  /** @throws InvalidInput */
+  constructor(
+    private readonly options: IdempotentOptions,
+    private readonly settings: ListenerSettings,
+  ) {
+    this.revisionPrefix = revisionPrefixOf(options);
+    const fallback = options.store === undefined ? DATABASE_TTL_MS : TTL_MS;
+    this.ttlMs = numberOption('ttlMs', options.ttlMs, fallback);
+    if (options.keyGroup === '') throw new InvalidInput('keyGroup', 'keyGroup is empty, but must be the name of a group');
+  }
+
+  prepare(connection: RocketMQConnection): void {
+    this.connection = connection;
+    if (this.settings.broadcasting === true) this.member = memberOf(connection);
+  }
+
+  /**
+   * The key `null` turns the check off. A message whose key is missing is identified by its id.
+   * @throws the error of the key function
+   */
+  entryOf(
+    payload: unknown,
+    context: RocketMQContext,
+    claim: Omit<IdempotencyEntry, 'group' | 'key' | 'ttlMs'>,
+  ): IdempotencyEntry | undefined {
+    const { keyGroup } = this.options;
+    const message = context.getMessage();
+    const given = this.givenKey(payload, context);
+    if (given === null) return undefined;
+    const entry = young({
+      group: keyGroup ?? context.getGroup(),
+      key: this.storedKey(given ?? message.messageId),
+      ttlMs: this.ttlMs,
+      ...claim,
+    });
+    if (given === undefined) return withIdentity(entry, message, (key) => this.storedKey(key));
+    const isSuspect = isSuspectKey(given) && this.connection.options.silencedWarnings?.includes('doubtful-duplicate') !== true;
+    return isSuspect ? { ...entry, isSuspect, fingerprint: suspectFingerprintOf(message) } : entry;
+  }
+
+  /** Returns the part of an entry from which the ids of sent messages are derived. */
+  handlingOf(entry: IdempotencyEntry | undefined): Handling | undefined {
+    if (entry === undefined) return undefined;
+    const { group, key: own, alias: key = own, ttlMs } = entry;
+    const isLastingKey = !isById(entry) && ttlMs >= LASTING_KEY_MS;
+    return { group, key: this.revisionPrefix === '' ? key : key.slice(this.revisionPrefix.length), isLastingKey };
+  }
+
+  private givenKey(payload: unknown, context: RocketMQContext): string | null | undefined {
+    const { key: keyOf } = this.options;
+    if (keyOf === undefined) return undefined;
+    const given = keyOf(payload as never, context);
+    if (given === undefined) this.warnAboutMissingKey(context.getMessage());
+    if (given === undefined || given === null) return given;
+    // An object from untyped code reaches the store unchanged: as text, all objects would be one key.
+    return typeof given === 'object' ? given : String(given);
+  }
+
+  private warnAboutMissingKey({ messageId }: ReceivedMessage): void {
+    if (this.hasWarned) return;
+    this.hasWarned = true;
+    const { options } = this.connection;
+    warnUnlessSilenced(
+      options,
+      'missing-idempotency-key',
+      'Idempotent',
+      `the key function of ${this.settings.name} returned undefined for message ${messageId}, so only copies with the same message id are skipped. The function receives the payload ` +
+        'before any pipe has run, and an old message may lack a field. Return null for a message that needs no duplicate check, ' +
+        'for example by ending the function with ?? null',
+    );
+  }
+
+  private storedKey(key: string): string {
+    const { member, revisionPrefix } = this;
+    const { scope = '' } = this.options;
+    if (member !== undefined) return revisionPrefix + JSON.stringify([scope, member, key]);
+    if (scope !== '') return revisionPrefix + JSON.stringify([scope, key]);
+    if (revisionPrefix === '') return key;
+    return revisionPrefix + (typeof key === 'string' ? key : JSON.stringify(key));
+  }
+}
