@@ -1,5 +1,5 @@
 import { jest } from '@jest/globals';
-import { receivedMessage } from '../../test/message.js';
+import { receivedMessage } from '../../test/kit/message.js';
 import { Ack, Reject, Retry } from './outcome.js';
 import { decideFailure, type FailedDelivery, outageIn, type RetryPolicy } from './retry-policy.js';
 

@@ -8,7 +8,7 @@ import {
   type RocketMQDeadLetters,
   type RocketMQModuleOptions,
 } from '../../src/index.js';
-import type { Arrivals } from '../listening.js';
+import type { Arrivals } from '../kit/listening.js';
 
 /** A name server and a broker: the bundled ones or those of Apache. */
 export interface FeatureCluster {

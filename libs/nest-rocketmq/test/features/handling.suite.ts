@@ -34,7 +34,7 @@ import {
 } from '../../src/index.js';
 import { OrderPaidListener } from '../generated/order-paid.listener.js';
 import { OrderPlacedListener } from '../generated/order-placed.listener.js';
-import { Arrivals, signal } from '../listening.js';
+import { Arrivals, signal } from '../kit/listening.js';
 import { dead, received, type FeatureWorld } from './feature-world.js';
 
 interface Order {

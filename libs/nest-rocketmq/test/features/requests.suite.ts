@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { concat, finalize, firstValueFrom, NEVER, of } from 'rxjs';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { RocketMQClient, RocketMQConnection, RocketMQListener } from '../../src/index.js';
-import { Arrivals, signal } from '../listening.js';
+import { Arrivals, signal } from '../kit/listening.js';
 import type { FeatureWorld } from './feature-world.js';
 
 export function requestFeatures(world: () => FeatureWorld): void {

@@ -15,8 +15,8 @@ import {
   RocketMQServer,
   RocketMQTemplate,
 } from '../../src/index.js';
-import { Arrivals, signal } from '../listening.js';
-import { Telemetry } from '../telemetry.js';
+import { Arrivals, signal } from '../kit/listening.js';
+import { Telemetry } from '../kit/telemetry.js';
 import { inOrder, received, type FeatureWorld } from './feature-world.js';
 
 interface Order {

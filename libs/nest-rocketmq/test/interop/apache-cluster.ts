@@ -5,7 +5,7 @@ import {
   type JavaServerOptions,
 } from '../../../rocketmq-core/test/kit/java-cluster.js';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { type HostedCluster, hostedConf } from '../hosted.suite.js';
+import { type HostedCluster, hostedConf } from '../module/hosted.suite.js';
 import type { FeatureCluster } from '../features/feature-world.js';
 
 /** A name server and a broker of Apache 5.5.1. */

@@ -5,8 +5,8 @@ import pg from 'pg';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { pgAdapter, RocketMQDatabaseModule, RocketMQModule } from '../../src/index.js';
-import { Billing } from '../audit/billing.js';
-import { auditConf, fatesSuite } from '../audit/fates.suite.js';
+import { Billing } from '../receiving/audit/billing.js';
+import { auditConf, fatesSuite } from '../receiving/audit/fates.suite.js';
 import type { FeatureCluster } from '../features/feature-world.js';
 import { startApache } from './apache-cluster.js';
 

@@ -12,7 +12,7 @@ import {
 import { eventually } from 'rocketmq-core/internal/testing';
 import { type SecuredCluster, startSecuredCluster, users } from '../../../rocketmq-core/test/kit/java-secured-cluster.js';
 import { RocketMQListener, RocketMQModule, RocketMQTemplate } from '../../src/index.js';
-import { startFailing } from '../failing-application.js';
+import { startFailing } from '../kit/failing-application.js';
 
 const versions = ['5.5.1', '4.9.7'] as const;
 const wrong: Credentials = { accessKey: users.shop.accessKey, secretKey: 'secret-of-yesterday' };

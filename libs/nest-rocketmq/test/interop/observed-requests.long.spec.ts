@@ -3,8 +3,8 @@ import 'reflect-metadata';
 import { Controller } from '@nestjs/common';
 import { ClientInstance } from 'rocketmq-core/client';
 import type { FeatureCluster } from '../features/feature-world.js';
-import { Arrivals } from '../listening.js';
-import { onEvent, onRequest, PatternApps } from '../pattern-apps.js';
+import { Arrivals } from '../kit/listening.js';
+import { onEvent, onRequest, PatternApps } from '../kit/pattern-apps.js';
 import { startApache } from './apache-cluster.js';
 
 const TIMEOUT_MS = 60_000;

@@ -19,7 +19,7 @@ import {
   RocketMQTemplate,
 } from '../../src/index.js';
 import { inOrder, received, type FeatureCluster } from '../features/feature-world.js';
-import { Arrivals } from '../listening.js';
+import { Arrivals } from '../kit/listening.js';
 import { startApache } from './apache-cluster.js';
 
 const HOUR_MS = 3_600_000;

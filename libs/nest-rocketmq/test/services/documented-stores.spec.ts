@@ -9,7 +9,7 @@ import { Redis } from 'ioredis';
 import { RedisServer } from '../../../rocketmq-core/test/kit/redis-server.js';
 import { RocketMQTemplate, type RocketMQTransactionListener } from '../../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from '../../testing/index.js';
-import { signal } from '../listening.js';
+import { signal } from '../kit/listening.js';
 
 const repository = resolve(import.meta.dirname, '../../../..');
 

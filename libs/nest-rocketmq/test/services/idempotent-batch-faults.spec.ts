@@ -13,8 +13,8 @@ import {
   type IdempotencyStore,
 } from '../../src/index.js';
 import { rehearse } from '../../testing/index.js';
-import { batchListener, batchTransactions } from '../idempotent-batches.suite.js';
-import { standInApplication, useMemoryScenes } from '../stand-in-application.js';
+import { batchListener, batchTransactions } from '../receiving/idempotent-batches.suite.js';
+import { standInApplication, useMemoryScenes } from '../kit/stand-in-application.js';
 
 describe('an idempotent batch listener', () => {
   const sceneWith = useMemoryScenes();

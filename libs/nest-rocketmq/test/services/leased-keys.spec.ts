@@ -1,4 +1,4 @@
-// What `transaction: false` must do on a real server, beyond the contract in `test/backend`.
+// What `transaction: false` must do on a real server, beyond the contract in `test/database/backend`.
 import 'reflect-metadata';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,9 +12,9 @@ import { ifLong } from '../../../rocketmq-core/test/kit/sizes.js';
 import { TransactionRunner } from '../../src/database/sql/runner/transaction-runner.js';
 import { SqlIdempotencyStore } from '../../src/database/sql/second-database/index.js';
 import { KeyTable } from '../../src/database/sql/tables/key-table.js';
-import { decline, entryOf, hold, succeed } from '../backend/keys.suite.js';
-import { Arrivals, signal } from '../listening.js';
-import { compileNest } from '../shutdown/compiled-nest.js';
+import { decline, entryOf, hold, succeed } from '../database/backend/keys.suite.js';
+import { Arrivals, signal } from '../kit/listening.js';
+import { compileNest } from '../kit/compiled-nest.js';
 import { driver } from './database/libraries.js';
 import { numbers, select } from './database/service.js';
 import { World, type DatabaseServer } from './database/world.js';

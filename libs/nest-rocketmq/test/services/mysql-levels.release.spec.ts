@@ -5,7 +5,7 @@ import { MySql } from '../../../rocketmq-core/test/kit/mysql.js';
 import type { IdempotentOptions, IsolationLevel } from '../../src/index.js';
 import { rowsOf } from '../../src/database/sql/base/database-adapter.js';
 import { isLockTimeout } from '../../src/supervision/driver-errors.js';
-import { Arrivals } from '../listening.js';
+import { Arrivals } from '../kit/listening.js';
 import { driver, typeOrm, type Library } from './database/libraries.js';
 import { execute } from './database/service.js';
 import { World } from './database/world.js';

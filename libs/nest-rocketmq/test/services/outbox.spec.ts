@@ -12,8 +12,8 @@ import { Cluster as Brokers } from '../../../rocketmq-core/test/client/cluster.j
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { sizes } from '../../../rocketmq-core/test/kit/sizes.js';
 import { RocketMQDatabase, RocketMQDatabaseModule, RocketMQModule, RocketMQTemplate, type SendInterceptor } from '../../src/index.js';
-import { signal } from '../listening.js';
-import { compileNest } from '../shutdown/compiled-nest.js';
+import { signal } from '../kit/listening.js';
+import { compileNest } from '../kit/compiled-nest.js';
 import { driver, type Library } from './database/libraries.js';
 import { numbers, type Service } from './database/service.js';
 import { World } from './database/world.js';

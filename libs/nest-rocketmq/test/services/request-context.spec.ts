@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { ClientInstance } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { RocketMQTesting } from '../../testing/index.js';
-import { compileNest } from '../shutdown/compiled-nest.js';
+import { compileNest } from '../kit/compiled-nest.js';
 
 const ends: (() => unknown)[] = [];
 afterAll(async () => {

@@ -5,7 +5,7 @@ import pg from 'pg';
 import { Postgres } from '../../../rocketmq-core/test/kit/postgres.js';
 import { pgAdapter } from '../../src/index.js';
 import { SqlIdempotencyStore } from '../../src/database/sql/second-database/index.js';
-import { entryOf } from '../backend/keys.suite.js';
+import { entryOf } from '../database/backend/keys.suite.js';
 
 let server: Postgres;
 let pool: pg.Pool;

@@ -5,7 +5,7 @@ import type { UnitOfWork } from '../unit-of-work/unit-of-work.js';
 
 /**
  * What RocketMQDatabaseModule needs from one kind of database. A key, an outbox message or a decision that is written inside one of the
- * `transactions` commits or rolls back with it. The backend also runs the relay of its outbox. `test/backend` has the contract.
+ * `transactions` commits or rolls back with it. The backend also runs the relay of its outbox. `test/database/backend` has the contract.
  */
 export interface DatabaseBackend {
   readonly transactions: UnitOfWork;

@@ -1,5 +1,5 @@
 import type * as Ambient from 'typeorm-transactional';
-import { Arrivals } from '../../listening.js';
+import { Arrivals } from '../../kit/listening.js';
 import type { Library } from '../database/libraries.js';
 import { insert } from '../database/ordinary-code.js';
 import { requireFor } from '../database/versions.js';

@@ -1,6 +1,6 @@
 // Runs one attempt of a generated program, and records what the application code was told.
 import { rowsOf } from '../../../src/database/sql/base/database-adapter.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import type { Library } from '../database/libraries.js';
 import type { Service } from '../database/service.js';
 import { insert, type Run } from '../database/ordinary-code.js';

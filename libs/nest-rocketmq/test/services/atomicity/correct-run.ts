@@ -1,7 +1,7 @@
 // Runs a correct program once, and records what its code observes. Rows and observations are named after the path of their step.
 import { rowsOf } from '../../../src/database/sql/base/database-adapter.js';
 import { isConflict } from '../../../src/supervision/driver-errors.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import { insert, type Begin, type OrdinaryCode, type Run } from '../database/ordinary-code.js';
 import { PlannedError, type AttemptParts } from './attempt.js';
 import { isWriting, LOCKS, textOf, type Block, type CorrectStep, type Leaf, type Lock } from './correct-programs.js';

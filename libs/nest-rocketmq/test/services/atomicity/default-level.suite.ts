@@ -1,6 +1,6 @@
 // Concurrent calls of a listener on MySQL that states no isolation level.
 import { rowsOf } from '../../../src/database/sql/base/database-adapter.js';
-import { Arrivals } from '../../listening.js';
+import { Arrivals } from '../../kit/listening.js';
 import { numbers } from '../database/service.js';
 import type { World } from '../database/world.js';
 

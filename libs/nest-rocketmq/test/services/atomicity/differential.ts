@@ -3,7 +3,7 @@
 // Only the tickets depend on timing. The plain program can draw them in any order, but it never repeats or skips a number.
 import { eventually } from 'rocketmq-core/internal/testing';
 import { RocketMQListenerRegistry, type DeliveryReport } from '../../../src/index.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import type { Library } from '../database/libraries.js';
 import { insert } from '../database/ordinary-code.js';
 import { execute, numbers, select, type Service } from '../database/service.js';

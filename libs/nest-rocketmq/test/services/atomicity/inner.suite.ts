@@ -2,7 +2,7 @@
 import { eventually } from 'rocketmq-core/internal/testing';
 import type { DatabaseDialect } from '../../../src/index.js';
 import { rowsOf } from '../../../src/database/sql/base/database-adapter.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import { Write, type Library } from '../database/libraries.js';
 import { insert } from '../database/ordinary-code.js';
 import type { PrismaClient } from '../database/prisma.js';

@@ -5,7 +5,7 @@ import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { KeyTable } from '../../../src/database/sql/tables/key-table.js';
 import { TransactionEndedError } from '../../../src/index.js';
 import { TransactionRunner } from '../../../src/database/sql/runner/transaction-runner.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import { Write, type Library } from '../database/libraries.js';
 import { execute, numbers, select } from '../database/service.js';
 import { usesOldest } from '../database/versions.js';

@@ -1,7 +1,7 @@
 // A commit keeps every write that the code has seen succeed, except for those of the nested transactions that it has seen fail.
 import { seedsOf } from '../../../../rocketmq-core/test/kit/seeds.js';
 import { SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import type { Library } from '../database/libraries.js';
 import { insert } from '../database/ordinary-code.js';
 import { execute, select, type Service } from '../database/service.js';

@@ -1,7 +1,7 @@
 // Runs generated programs side by side in transactions that the application opens with its library alone. Whatever a rollback has not undone must
 // exist exactly once, the messages of a key in the order of their calls, and nothing else.
 import { fc } from '../../../../rocketmq-core/test/kit/fast-check.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import { insert, type Begin } from '../database/ordinary-code.js';
 import { select, type Service } from '../database/service.js';
 import type { World } from '../database/world.js';

@@ -11,7 +11,7 @@ import {
 import { eventually } from 'rocketmq-core/internal/testing';
 import { catchError, EMPTY, from, NEVER, of, retry, takeUntil, tap, type Observable } from 'rxjs';
 import { currentDelivery, Idempotent, RocketMQListener, type RocketMQContext } from '../../../src/index.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import type { Library } from '../database/libraries.js';
 import { execute, numbers, select, type Service } from '../database/service.js';
 import type { World } from '../database/world.js';

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { eventually } from 'rocketmq-core/internal/testing';
 import type { RocketMQContext } from '../../../src/index.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import type { World } from './world.js';
 
 export function abortedCalls(world: World): void {

@@ -6,7 +6,7 @@ import { KeyTable } from '../../../src/database/sql/tables/key-table.js';
 import { TransactionLog } from '../../../src/database/sql/tables/transaction-log.js';
 import { dialectOf } from '../../../src/database/sql/dialects/schema.js';
 import { TransactionRunner } from '../../../src/database/sql/runner/transaction-runner.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import { numbers } from './service.js';
 import type { World } from './world.js';
 

@@ -4,7 +4,7 @@ import { DatabaseUnavailableError, Reject, RocketMQDeadLetters, type DatabaseAda
 import { KeyTable } from '../../../src/database/sql/tables/key-table.js';
 import { TransactionLog } from '../../../src/database/sql/tables/transaction-log.js';
 import { TransactionRunner } from '../../../src/database/sql/runner/transaction-runner.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import { MANY } from './adapter.suite.js';
 import { numbers } from './service.js';
 import { sharedProducerGroup } from './shared-group.suite.js';

@@ -4,7 +4,7 @@ import { createObserveModule } from '@nestjs/observe';
 import pg from 'pg';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
 import { pgAdapter, prisma8Adapter, prismaAdapter } from '../../../src/index.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import { useServer } from '../atomicity/atomicity.suite.js';
 import { helpers, joiningContract, refusal } from '../atomicity/joining.suite.js';
 import { undoneSends } from '../atomicity/undone-sends.suite.js';

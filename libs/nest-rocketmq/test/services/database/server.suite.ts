@@ -1,7 +1,7 @@
 import { eventually } from 'rocketmq-core/internal/testing';
 import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { RocketMQDatabaseModule, DatabaseUnavailableError, StoreConfigurationError, type DatabaseDialect } from '../../../src/index.js';
-import { orderedSends } from '../../backend/ordered-sends.suite.js';
+import { orderedSends } from '../../database/backend/ordered-sends.suite.js';
 import { rowsOf } from '../../../src/database/sql/base/database-adapter.js';
 import { causeText, isOutage } from '../../../src/supervision/driver-errors.js';
 import { abortedCalls } from './aborts.suite.js';

@@ -3,7 +3,7 @@ import { SqlIdempotencyStore } from '../../../src/database/sql/second-database/i
 import { Destinations } from '../../../src/database/outbox/destinations.js';
 import { OutboxTable } from '../../../src/database/sql/tables/outbox-table.js';
 import { TransactionRunner } from '../../../src/database/sql/runner/transaction-runner.js';
-import { backendContract } from '../../backend/backend.suite.js';
+import { backendContract } from '../../database/backend/backend.suite.js';
 import { dueMessages } from './due-messages.js';
 import type { Service } from './service.js';
 import type { World } from './world.js';

@@ -10,7 +10,7 @@ import {
   type SendInterceptor,
 } from '../../../src/index.js';
 import { dialectOf } from '../../../src/database/sql/dialects/schema.js';
-import { Arrivals, signal } from '../../listening.js';
+import { Arrivals, signal } from '../../kit/listening.js';
 import { driver, type Library, type OpenLibrary } from '../database/libraries.js';
 import { testedLibraries } from '../database/matrix.js';
 import { execute, numbers, select, Service } from '../database/service.js';

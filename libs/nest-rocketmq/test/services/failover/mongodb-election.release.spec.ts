@@ -1,7 +1,7 @@
 import mongoose from 'mongoose';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { mongooseAdapter } from '../../../src/index.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import { MongoWorld } from '../mongodb/mongo-world.js';
 
 const ORDERS = Array.from({ length: 120 }, (_, order) => order);

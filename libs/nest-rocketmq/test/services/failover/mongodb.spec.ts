@@ -5,7 +5,7 @@ import mongoose from 'mongoose';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { ifLong, itInLongSet } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { mongooseAdapter, RocketMQListenerRegistry, type RocketMQContext, type SendInterceptor } from '../../../src/index.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import { MongoWorld } from '../mongodb/mongo-world.js';
 import { mongoose8 } from '../mongodb/mongoose.suite.js';
 import { CuttingProxy } from './cutting-proxy.js';

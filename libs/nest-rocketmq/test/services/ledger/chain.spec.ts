@@ -9,7 +9,7 @@ import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
 import { isLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { databaseSchema, type DatabaseDialect } from '../../../src/index.js';
 import { RocketMQTesting } from '../../../testing/index.js';
-import { compileNest } from '../../shutdown/compiled-nest.js';
+import { compileNest } from '../../kit/compiled-nest.js';
 import { driver } from '../database/libraries.js';
 import { execute, numbers, select } from '../database/service.js';
 import { BankProcess } from './bank-process.js';

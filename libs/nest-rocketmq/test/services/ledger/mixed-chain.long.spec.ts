@@ -10,7 +10,7 @@ import { MongoDb } from '../../../../rocketmq-core/test/kit/mongodb.js';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
 import { RocketMQTesting } from '../../../testing/index.js';
-import { compileNest } from '../../shutdown/compiled-nest.js';
+import { compileNest } from '../../kit/compiled-nest.js';
 import { driver, type Library } from '../database/libraries.js';
 import { execute, numbers, select } from '../database/service.js';
 import { BankProcess } from './bank-process.js';

@@ -14,7 +14,7 @@ import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
 import { ifLong } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { freeListenPort } from '../../../../rocketmq-core/testing/free-ports.js';
 import { databaseSchema, RocketMQClient } from '../../../src/index.js';
-import { compileNest } from '../../shutdown/compiled-nest.js';
+import { compileNest } from '../../kit/compiled-nest.js';
 import { driver, type Library } from '../database/libraries.js';
 import { execute } from '../database/service.js';
 import type { DatabaseServer } from '../database/world.js';

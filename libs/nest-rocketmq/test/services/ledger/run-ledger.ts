@@ -8,9 +8,9 @@ import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
 import { sizes } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { RocketMQConnection, type DatabaseDialect } from '../../../src/index.js';
-import { Cluster } from '../../cluster.js';
+import { Cluster } from '../../kit/cluster.js';
 import type { FeatureCluster } from '../../features/feature-world.js';
-import { compileNest } from '../../shutdown/compiled-nest.js';
+import { compileNest } from '../../kit/compiled-nest.js';
 import { numbers } from '../database/service.js';
 import { FAULTS, Ledger, type Fault } from './ledger.js';
 

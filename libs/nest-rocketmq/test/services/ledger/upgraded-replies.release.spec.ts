@@ -10,7 +10,7 @@ import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
 import { AlreadyHandledError, databaseSchema, RocketMQClient } from '../../../src/index.js';
 import { RocketMQTesting } from '../../../testing/index.js';
-import { compileNest } from '../../shutdown/compiled-nest.js';
+import { compileNest } from '../../kit/compiled-nest.js';
 import { driver } from '../database/libraries.js';
 import { execute } from '../database/service.js';
 import { BankProcess } from './bank-process.js';

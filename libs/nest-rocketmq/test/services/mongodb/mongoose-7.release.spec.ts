@@ -1,6 +1,6 @@
 import type { Connection } from 'mongoose';
 import { mongooseAdapter } from '../../../src/index.js';
-import { backendContract } from '../../backend/backend.suite.js';
+import { backendContract } from '../../database/backend/backend.suite.js';
 import { MongoWorld } from './mongo-world.js';
 import { mongoose7, mongooseCode } from './mongoose.suite.js';
 

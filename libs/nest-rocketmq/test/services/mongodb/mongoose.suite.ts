@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { Connection, Mongoose } from 'mongoose';
 import { errorText } from '../../../src/common/errors.js';
 import { JoinRefusedError, mongooseAdapter } from '../../../src/index.js';
-import { signal } from '../../listening.js';
+import { signal } from '../../kit/listening.js';
 import { installed } from '../database/installed.js';
 import type { MongoWorld } from './mongo-world.js';
 

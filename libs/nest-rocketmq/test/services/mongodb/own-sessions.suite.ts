@@ -1,9 +1,9 @@
 import type { ClientSession } from 'mongodb';
 import mongoose, { type Connection } from 'mongoose';
 import { mongodbAdapter, mongooseAdapter } from '../../../src/index.js';
-import { ownTransactions, type OwnTransaction } from '../../backend/own-transactions.suite.js';
-import { instrumented } from '../../instrumented.js';
-import { signal } from '../../listening.js';
+import { ownTransactions, type OwnTransaction } from '../../database/backend/own-transactions.suite.js';
+import { instrumented } from '../../kit/instrumented.js';
+import { signal } from '../../kit/listening.js';
 import type { MongoWorld } from './mongo-world.js';
 
 const declined = new Error('declined');

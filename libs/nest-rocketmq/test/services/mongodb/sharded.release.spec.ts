@@ -1,6 +1,6 @@
 import { MongoClient } from 'mongodb';
 import { mongodbAdapter } from '../../../src/index.js';
-import { backendContract } from '../../backend/backend.suite.js';
+import { backendContract } from '../../database/backend/backend.suite.js';
 import { MongoWorld } from './mongo-world.js';
 
 describe('the MongoDB backend on two shards behind two routers', () => {

@@ -16,8 +16,8 @@ import {
 } from '../../../src/index.js';
 import type { MongoBackend } from '../../../src/database/mongodb/mongo-backend.js';
 import { BACKEND_TOKEN } from '../../../src/rocketmq.tokens.js';
-import { entryOf, hold, succeed } from '../../backend/keys.suite.js';
-import { signal } from '../../listening.js';
+import { entryOf, hold, succeed } from '../../database/backend/keys.suite.js';
+import { signal } from '../../kit/listening.js';
 import type { MongoWorld } from './mongo-world.js';
 
 export function mongoTransactions(world: MongoWorld): void {

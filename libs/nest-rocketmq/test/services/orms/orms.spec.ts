@@ -9,7 +9,7 @@ import { eventually } from 'rocketmq-core/internal/testing';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
 import { isConflict } from '../../../src/supervision/driver-errors.js';
-import { compileNest } from '../../shutdown/compiled-nest.js';
+import { compileNest } from '../../kit/compiled-nest.js';
 import { useServer } from '../atomicity/atomicity.suite.js';
 import { sendsInInnerHooks, suspendedSends, ownSqlTransactions } from '../atomicity/own-transactions.suite.js';
 import { installed } from '../database/installed.js';

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { lastValueFrom } from 'rxjs';
 import { rawCodec, RocketMQClient, RocketMQConnection, sequelizeAdapter, TransactionEndedError } from '../../../src/index.js';
-import { instrumented } from '../../instrumented.js';
+import { instrumented } from '../../kit/instrumented.js';
 import { refusal } from '../atomicity/joining.suite.js';
 import { sequelize, type Sequelize } from '../database/orms.js';
 import { numbers } from '../database/service.js';

@@ -9,7 +9,7 @@ import { DataSource, type Repository } from 'typeorm';
 import { RocketMQDatabase, type DatabaseDialect, type RocketMQModuleOptions } from '../../../src/index.js';
 import { RocketMQTesting } from '../../../testing/index.js';
 import { Timer, Timers } from '../../recipes/timers.js';
-import { compileNest } from '../../shutdown/compiled-nest.js';
+import { compileNest } from '../../kit/compiled-nest.js';
 import type { DatabaseServer } from '../database/world.js';
 import { SnakeCase, startApplication } from './application.js';
 

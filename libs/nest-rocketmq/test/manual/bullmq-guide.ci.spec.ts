@@ -1,0 +1,196 @@
+import 'reflect-metadata';
+import { Injectable, Logger, type LoggerService, type ModuleMetadata } from '@nestjs/common';
+import { Test, type TestingModule } from '@nestjs/testing';
+import { Idempotent, Reject, RocketMQConnection, RocketMQDeadLetters, RocketMQListener } from '../../src/index.js';
+import { RocketMQTesting, RocketMQTestingModule } from '../../testing/index.js';
+import { getQueueToken, InjectQueue, Queue, RocketMQQueueModule } from '../recipes/bullmq-queue.js';
+import { Arrivals } from '../kit/listening.js';
+import { CurrentJob, jobId, type Job } from '../recipes/bullmq-job.js';
+import { Mailer, MailProcessor } from '../recipes/bullmq-processor.js';
+
+@Injectable()
+class Billing {
+  constructor(@InjectQueue('invoices') readonly queue: Queue<{ orderId: string }, void, 'write'>) {}
+}
+
+@Injectable()
+class Invoices {
+  readonly written: string[] = [];
+
+  @Idempotent({ key: (_, context) => jobId(context) })
+  @RocketMQListener({ topic: 'invoices', group: 'invoices', consumeFrom: 'first' })
+  process(@CurrentJob() job: Job<{ orderId: string }, void, 'write'>) {
+    this.written.push(`${job.id} for order ${job.data.orderId}`);
+  }
+}
+
+/** Records the jobs of the queue `mail`, whatever their names are. */
+@Injectable()
+class AnyMail {
+  readonly jobs = new Arrivals<Job>();
+
+  @RocketMQListener({ topic: 'mail', group: 'mail', consumeFrom: 'first', loadBalancing: 'message', concurrency: 1, maxReconsumeTimes: 2 })
+  process(@CurrentJob() job: Job) {
+    this.jobs.add(job);
+  }
+}
+
+// recipes.ci.spec.ts checks that the pages in docs/recipes show these files.
+describe('the guide for BullMQ users', () => {
+  let testing: RocketMQTesting;
+  let apps: TestingModule[];
+  let jobLog: string[];
+  let queueWarnings: string[];
+
+  beforeAll(() => {
+    Logger.overrideLogger(false);
+  });
+
+  beforeEach(async () => {
+    testing = await RocketMQTesting.start({ topics: ['mail', 'invoices'], broker: { recallMessageEnable: true } });
+    [apps, jobLog, queueWarnings] = [[], [], []];
+  });
+
+  afterEach(async () => {
+    for (const app of apps) await app.close();
+    await testing.stop();
+  });
+
+  async function start(metadata: ModuleMetadata): Promise<TestingModule> {
+    const ignore = () => undefined;
+    const log = (text: string, context?: string) => context?.startsWith('Job ') === true && jobLog.push(text);
+    const warn = (text: string, context?: string) => context?.startsWith('Queue ') === true && queueWarnings.push(text);
+    const app = await Test.createTestingModule(metadata)
+      .setLogger({ log, warn, error: ignore } satisfies LoggerService)
+      .compile();
+    apps.push(app);
+    return app.init();
+  }
+
+  async function startQueue(providers: ModuleMetadata['providers'] = [], options: object = {}) {
+    const imports = [RocketMQTestingModule.forRoot({ testing }), RocketMQQueueModule.registerQueue({ name: 'mail', ...options })];
+    const app = await start({ imports, providers });
+    return { app, queue: app.get<Queue>(getQueueToken('mail')) };
+  }
+
+  const startMails = (welcome: Mailer['welcome']) => startQueue([MailProcessor, { provide: Mailer, useValue: { welcome } }]);
+
+  it('retries a job with exponential backoff, and gives up after its attempts', async () => {
+    const calls = new Arrivals<string>();
+    const { queue } = await startMails((to) => {
+      calls.add(to);
+      return Promise.reject(new Error('the mail server is busy'));
+    });
+    await queue.add('welcome', { to: 'ada@example.org' });
+    for (const [index, backoffMs] of [2000, 4000].entries()) {
+      await calls.atLeast(index + 1);
+      await testing.drain();
+      await testing.advance(backoffMs + 2000);
+    }
+    await testing.waitFor('%DLQ%mail');
+    expect(calls.items).toEqual(Array(3).fill('ada@example.org'));
+    expect(jobLog).toEqual(['welcome, attempt 1', 'welcome, attempt 2', 'welcome, attempt 3']);
+  });
+
+  it('does not retry after an UnrecoverableError', async () => {
+    const { app, queue } = await startMails(() => Promise.resolve());
+    await queue.add('welcome', {});
+    await testing.waitFor('%DLQ%mail');
+    const { letters } = await app.get(RocketMQDeadLetters).peek('mail');
+    expect(letters).toMatchObject([{ tag: 'welcome', failures: 1, reason: 'threw: no address' }]);
+  });
+
+  it('delays a job, and recalls one that still waits', async () => {
+    const sent = new Arrivals<string>();
+    const { queue } = await startMails((to) => Promise.resolve(sent.add(to)));
+    const { recallHandle = '' } = await queue.add('welcome', { to: 'bob@example.org' }, { delay: 60_000 });
+    await queue.recall(recallHandle);
+    await queue.add('welcome', { to: 'ada@example.org' }, { delay: 60_000 });
+    await testing.drain();
+    expect(sent.items).toEqual([]);
+    await testing.advance(62_000);
+    await sent.atLeast(1);
+    await testing.drain();
+    expect(sent.items).toEqual(['ada@example.org']);
+    expect(queueWarnings).toEqual([]);
+  });
+
+  it('keeps a job for longer than its attempts last, until its name is deployed', async () => {
+    const old = await startMails(() => Promise.resolve());
+    await old.queue.add('mail.reminder', { to: 'ada@example.org' });
+    for (let round = 0; round < 4; round += 1) {
+      await testing.drain();
+      await testing.advance(62_000);
+    }
+    await testing.drain();
+    await apps.pop()?.close();
+    const { jobs } = (await startQueue([AnyMail])).app.get(AnyMail);
+    await testing.advance(62_000);
+    await jobs.atLeast(1);
+    await testing.drain();
+    expect(jobs.items).toMatchObject([{ name: 'mail.reminder', data: { to: 'ada@example.org' }, attemptsMade: 0, opts: { attempts: 3 } }]);
+  });
+
+  it('runs the jobs with lower priority numbers first', async () => {
+    const { app, queue } = await startQueue();
+    const { topics } = (await app.get(RocketMQConnection).start()).admin();
+    await topics.createOrUpdate({
+      topic: 'mail',
+      readQueueNums: 8,
+      writeQueueNums: 8,
+      attributes: new Map([['+message.type', 'PRIORITY']]),
+    });
+    for (const priority of [3, 1000, 1, 6, 0]) await queue.add('welcome', priority, { priority });
+    const { jobs } = (await startQueue([AnyMail])).app.get(AnyMail);
+    await jobs.atLeast(5);
+    expect(jobs.items.map(({ data }): unknown => data)).toEqual([0, 1, 3, 6, 1000]);
+    expect(queueWarnings).toEqual([]);
+  });
+
+  it('warns once about each option that it ignores', async () => {
+    const { queue } = await startQueue([], { prefix: 'shop', defaultJobOptions: { removeOnComplete: true } });
+    const options = { jobId: 'a', deduplication: { id: 'a' }, attempts: 3, lifo: undefined, delay: 1000, priority: 1 };
+    await queue.add('welcome', {}, options);
+    await queue.add('welcome', {}, options);
+    const named = queueWarnings.map((text) => text.split(' ')[0]);
+    expect(named).toEqual(['prefix', 'removeOnComplete', 'jobId', 'deduplication', 'attempts', 'priority']);
+  });
+
+  it('runs a job id once, even if it contains spaces, and accepts computed delays', async () => {
+    const app = await start({
+      imports: [RocketMQTestingModule.forRoot({ testing, standInDatabase: true }), RocketMQQueueModule.registerQueue({ name: 'invoices' })],
+      providers: [Invoices, Billing],
+    });
+    const [{ queue }, { written }] = [app.get(Billing), app.get(Invoices)];
+    const job = await queue.add('write', { orderId: '7' }, { jobId: 'invoice 7', attempts: 5 });
+    await queue.add('write', { orderId: '7' }, { jobId: 'invoice 7', attempts: 5 });
+    await queue.add('write', { orderId: '8' }, { jobId: 'invoice 8', delay: -5 });
+    const delayed = await queue.add('write', { orderId: '9' }, { delay: 60_000.5 });
+    await testing.drain();
+    expect(job.id).toBe('invoice 7');
+    expect(written.sort()).toEqual(['invoice 7 for order 7', 'invoice 8 for order 8']);
+
+    await testing.advance(62_000);
+    await testing.drain();
+    expect(written.slice(2)).toEqual([`${delayed.id} for order 9`]);
+    expect((await testing.published('invoices')).map(({ tag }) => tag)).toEqual(Array(4).fill('write'));
+  });
+
+  it('counts the waiting and the failed jobs of a queue', async () => {
+    const imports = [RocketMQTestingModule.forRoot({ testing }), RocketMQQueueModule.registerQueue({ name: 'exports' })];
+    await testing.createTopic('exports');
+    const queue = (await start({ imports })).get<Queue>(getQueueToken('exports'));
+    await queue.add('write', {});
+    expect(await queue.getJobCounts()).toEqual({ waiting: 1, failed: 0 });
+    class Exports {
+      @RocketMQListener({ topic: 'exports', group: 'exports', consumeFrom: 'first', loadBalancing: 'message' })
+      process() {
+        return Reject('no data');
+      }
+    }
+    await start({ imports: [RocketMQTestingModule.forRoot({ testing })], providers: [Exports] });
+    await testing.waitFor('%DLQ%exports');
+    await testing.drain();
+    expect(await queue.getJobCounts()).toEqual({ waiting: 0, failed: 1 });
+  });
+});
