@@ -50,7 +50,7 @@ export async function settingsOf(clone) {
       if (code !== 0) throw new Error(`${name} does not take ${text}`);
       files.set(`${name}.others-${at + 1}.properties`, printed);
     }
-    const flags = (await runProgram(clone, name, ['--help'])).text.match(/(?<=^ +|, )--?[\w.]+/gm);
+    const flags = (await runProgram(clone, name, ['--help-all'])).text.match(/(?<=^ +|, )--?[\w.]+/gm);
     const codes = [];
     for (const argv of COMMAND_LINES) codes.push([argv.join(' '), (await runProgram(clone, name, argv)).code]);
     files.set(`${name}.command-line.json`, JSON.stringify({ flags, exitCodes: Object.fromEntries(codes) }));

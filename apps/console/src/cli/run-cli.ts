@@ -30,6 +30,20 @@ export interface CliProcess {
 
 type Flags = ConnectionFlags & Readonly<Record<string, unknown>>;
 
+const INTRODUCTION = `Runs RocketMQ, and manages a cluster with mqadmin-compatible commands.
+
+Everyday commands:
+  rocketmq dev                   Run a local cluster for development
+  rocketmq serve -c <file>       Run RocketMQ in production on one machine
+  rocketmq topics                List the topics
+  rocketmq groups                Show the lag of each consumer group
+  rocketmq send <topic> <body>   Send a message
+  rocketmq tail <topic>          Print the latest messages in a topic
+  rocketmq find <idOrKey>        Find a message by its id or key
+  rocketmq problems              List the problems of brokers and applications
+  rocketmq dlq list              Show the number of dead letters in each group
+  rocketmq dlq resend <group>    Resend dead letters`;
+
 /** Runs `rocketmq`. @returns the exit code */
 export async function runCli(args: readonly string[], { stdin, stdout, stderr, env, signal }: CliProcess): Promise<number> {
   // Each request in flight listens to the signal, and Node warns of a leak above ten listeners.
@@ -52,9 +66,7 @@ export async function runCli(args: readonly string[], { stdin, stdout, stderr, e
 function createProgram(stdout: Sink, stderr: Sink, run: (command: CommandDefinition, flags: Flags) => Promise<void>): Command {
   const { version } = createRequire(import.meta.url)('../../package.json') as { version: string };
   const program = new Command('rocketmq')
-    .description(
-      'Manages a RocketMQ cluster with mqadmin-compatible commands, and runs RocketMQ for development (rocketmq dev) and production (rocketmq serve).',
-    )
+    .description(INTRODUCTION)
     .version(version)
     .addHelpText('after', () => `\n${shortNamesHelp()}`)
     .enablePositionalOptions()

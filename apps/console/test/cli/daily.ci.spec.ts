@@ -27,6 +27,13 @@ it.each(shortNames)('$name stands for $command', async ({ name, command, operand
   for (const text of [`rocketmq ${command} `, ...operands.map((operand) => `--${operand} <`)]) expect(stdout).toContain(text);
 });
 
+it('begins its help with everyday commands, each of which exists', async () => {
+  const { stdout } = await run('--help');
+  const everyday = stdout.slice(0, stdout.indexOf('Options:')).match(/(?<=^ {2}rocketmq )\w+( \w+)?/gm) ?? [];
+  expect(everyday).toEqual(expect.arrayContaining(['dev', 'serve', 'send', 'dlq resend']));
+  for (const name of everyday) expect(await run(`help ${name}`)).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Usage: /) });
+});
+
 it.each(['dlq --help', 'DLQ -h', 'help dlq', '--help dlq'])('%s lists the short forms that begin with that word', async (line) => {
   const { code, stdout } = await run(line);
   expect(code).toBe(0);

@@ -9,6 +9,22 @@ interface PackageInfo {
   readonly description: string;
 }
 
+/** The settings that `--help` lists, of those that a server has. They are what docs/production.md sets, and the addresses. */
+const DEPLOYMENT_SETTINGS = `
+  namesrvAddr bindAddress listenPort brokerIP1 consolePort storePathRootDir allowAnonymous authenticationEnabled authorizationEnabled
+  initAuthenticationUser innerClientAuthenticationCredentials tls.server.mode tls.server.certPath tls.server.keyPath`
+  .trim()
+  .split(/\s+/);
+
+/** The other settings are hidden only now, because Commander suggests no hidden flag in place of a misspelled one. */
+function showShortHelp(command: Command, table: SettingTable): never {
+  for (const option of command.options)
+    option.hideHelp(Object.hasOwn(table, option.name()) && !DEPLOYMENT_SETTINGS.includes(option.name()));
+  return command
+    .addHelpText('after', `\nThese are the most common settings. To list all of them, run: ${command.name()} --help-all`)
+    .help();
+}
+
 const NO_PROXY =
   'error: the gRPC gateway is built into the broker. Remove --enable-proxy and -pc, and set the gRPC port with --grpcServerPort';
 
@@ -42,6 +58,8 @@ export function readCommandLine(
     .description(description)
     .option('-c, --configFile <file>', 'Configuration file in Java properties format.')
     .option('-p, --printConfigItem', 'Print the settings in effect and exit.')
+    .option('-h, --help', 'Show the settings that most deployments need.')
+    .helpOption('--help-all', 'Show all settings.')
     .allowExcessArguments()
     .exitOverride()
     .configureOutput({
@@ -49,6 +67,7 @@ export function readCommandLine(
       writeErr: (text) => stderr.write(text),
       outputError: (text, write) => write(withoutFlagValue(text)),
     });
+  command.on('option:help', () => showShortHelp(command, table));
   for (const [key, setting] of Object.entries(table)) {
     const fallback = setting.print(setting.fallback);
     command.option(
