@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { ScriptedProcess } from 'rocketmq-core/internal/testing';
-import { generate } from 'selfsigned';
+import { selfSigned } from '../../../libs/rocketmq-core/testing/certificates.js';
 import { runBroker } from '../src/broker-app.js';
 
 describe('a management address with managementHttps=true', () => {
@@ -15,14 +15,10 @@ describe('a management address with managementHttps=true', () => {
   const key = join(folder, 'own.key');
   const store = ['--storePathRootDir', folder, '--storePathCommitLog', join(folder, 'commitlog')];
   const flags = [...store, '--listenPort', '0', '--managementPort', '0', '--managementHttps', 'true'];
-  beforeAll(async () => {
-    const made = await generate([{ name: 'commonName', value: 'test' }], {
-      keyType: 'ec',
-      algorithm: 'sha256',
-      extensions: [{ name: 'subjectAltName', altNames: [{ type: 7, ip: '127.0.0.1' }] }],
-    });
+  beforeAll(() => {
+    const made = selfSigned('IP:127.0.0.1');
     writeFileSync(cert, made.cert);
-    writeFileSync(key, made.private);
+    writeFileSync(key, made.key);
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -56,6 +56,12 @@ function certify(subject: Party, issuer: Party, purpose: x509.Extension, period 
   return new X509Certificate(Buffer.from(AsnConvert.serialize(certificate))).toString();
 }
 
+/** A certificate that is its own authority, and its key, as PEM. @param names for example `IP:127.0.0.1` or `DNS:localhost` */
+export function selfSigned(names: string): { cert: string; key: string } {
+  const party = newParty('mq');
+  return { cert: certify(party, party, alternativeNames(names)), key: party.privateKey.export(PKCS8) };
+}
+
 /** An authority that signs certificates for tests, in its own folder. */
 export class TestAuthority {
   private readonly home = temporaryFolder('certificates');

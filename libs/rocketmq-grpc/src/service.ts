@@ -8,20 +8,19 @@ import { Dispatcher } from './calls/dispatcher.js';
 import { ClientTable } from './clients/client-table.js';
 import { Cluster } from './cluster/cluster.js';
 import { sharedAllowances } from './server/allowances.js';
+import { selfSignedCertificate } from './server/certificate.js';
 import { Connection, type ConnectionTraits } from './server/connection.js';
 import { Codec } from './wire/codec.js';
 
 const REVIEW_MS = 1000;
 
 /** Four of the SDKs begin with TLS and verify nothing. */
-async function selfSignedCertificate(logger: Logger): Promise<{ cert: string; key: string }> {
-  const { generate } = await import('selfsigned');
-  const { cert, private: key } = await generate([{ name: 'commonName', value: 'localhost' }], { keyType: 'ec', algorithm: 'sha256' });
+function makeCertificate(logger: Logger): Promise<{ cert: string; key: string }> {
   logger.log(
     'warn',
     'the gRPC port uses a self-signed certificate, which clients cannot verify: set tls.server.certPath and tls.server.keyPath',
   );
-  return { cert, key };
+  return Promise.resolve(selfSignedCertificate());
 }
 
 /** The parts behind the port of a gateway, connected. */
@@ -45,7 +44,7 @@ export class Service {
       settings.grpcClientsMax,
     ));
     this.dispatcher = new Dispatcher({ settings, cluster, clients, codec, clock, logger });
-    this.tls = new TlsServer({ settings: config, files, clock, logger, makeCertificate: () => selfSignedCertificate(logger) });
+    this.tls = new TlsServer({ settings: config, files, clock, logger, makeCertificate: () => makeCertificate(logger) });
     this.traits = { config, clock, logger, newAllowances: sharedAllowances(config), serve: (call) => this.dispatcher.serve(call) };
     this.reviewing = new Loop({
       name: 'the periodic check of gRPC clients',

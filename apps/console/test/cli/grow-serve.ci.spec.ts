@@ -6,7 +6,7 @@ import { runServe } from 'rocketmq-server/internal/serve';
 import { ClientInstance } from 'rocketmq-core/client';
 import { silentLogger } from 'rocketmq-core/internal/runtime';
 import { eventually, freeListenPort, ScriptedProcess } from 'rocketmq-core/internal/testing';
-import { generate } from 'selfsigned';
+import { selfSigned } from '../../../../libs/rocketmq-core/testing/certificates.js';
 import { startConsole } from '../../src/server/index.js';
 
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'] as const;
@@ -26,11 +26,7 @@ beforeAll(async () => {
   cleanUps.push(() => rm(root, { recursive: true }));
   ports = { namesrv: await freeListenPort(), controller: await freeListenPort(), broker: await freeListenPort() };
   for (const machine of MACHINES) {
-    const { cert, private: key } = await generate([{ name: 'commonName', value: 'mq' }], {
-      keyType: 'ec',
-      algorithm: 'sha256',
-      extensions: [{ name: 'subjectAltName', altNames: [{ type: 7, ip: HOSTS[machine] }] }],
-    });
+    const { cert, key } = selfSigned(`IP:${HOSTS[machine]}`);
     await mkdir(pathOf(machine));
     await Promise.all([writeFile(pathOf(machine, 'mq.pem'), cert), writeFile(pathOf(machine, 'mq.key'), key)]);
     ca += `${cert}\n`;

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { hostname, networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { bySql, ClientInstance, type ClientOptions } from 'rocketmq-core/client'
 import type { ProcessDoor } from 'rocketmq-core/internal/service';
 import { eventually, freeListenPort, ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { generate } from 'selfsigned';
+import { selfSigned } from '../../../../libs/rocketmq-core/testing/certificates.js';
 import { itOnLinux } from '../../../../libs/rocketmq-core/test/kit/conditions.js';
 import { runBroker } from '../../../broker/src/broker-app.js';
 import { startConsole } from '../../src/server/index.js';
@@ -162,11 +162,7 @@ describe('rocketmq serve', () => {
   it.each(['without', 'with'])(
     'admits an ordinary user by a self-signed certificate, %s NAMESRV_ADDR, and the console asks for a login',
     async (variable) => {
-      const { cert, private: key } = await generate([{ name: 'commonName', value: 'mq' }], {
-        keyType: 'ec',
-        algorithm: 'sha256',
-        extensions: [{ name: 'subjectAltName', altNames: [{ type: 2, value: 'localhost' }] }],
-      });
+      const { cert, key } = selfSigned('DNS:localhost');
       const env = {
         ROCKETMQ_TLS_SERVER_CERT_PATH: cert,
         ROCKETMQ_TLS_SERVER_KEY_PATH: key,
@@ -191,11 +187,7 @@ describe('rocketmq serve', () => {
   );
 
   it('names the missing client certificate with mutual TLS, and serves the console with one', async () => {
-    const { cert, private: key } = await generate([{ name: 'commonName', value: 'mq' }], {
-      keyType: 'ec',
-      algorithm: 'sha256',
-      extensions: [{ name: 'subjectAltName', altNames: [{ type: 2, value: 'localhost' }] }],
-    });
+    const { cert, key } = selfSigned('DNS:localhost');
     const lines = ['brokerIP1=localhost', 'tls.server.mode=enforcing', 'tls.server.need.client.auth=require'];
     const env = { ROCKETMQ_TLS_SERVER_CERT_PATH: cert, ROCKETMQ_TLS_SERVER_KEY_PATH: key, ROCKETMQ_TLS_SERVER_TRUST_CERT_PATH: cert };
     const { process, end } = await launch(lines, { env });
@@ -262,6 +254,28 @@ describe('rocketmq serve', () => {
     expect([await help.end, await print.end]).toEqual([0, 0]);
     expect(help.process.stdout).toMatch(/^Usage: rocketmq serve [^]*--consolePort/);
     expect(print.process.stdout).toContain('flushDiskType=SYNC_FLUSH');
+  });
+
+  it('lists the settings of a deployment with --help, and all of them with --help-all', async () => {
+    const printed = async (flag: string) => {
+      const { end, process } = await launch([], { flags: [flag] });
+      expect(await end).toBe(0);
+      return process.stdout;
+    };
+    const settingsIn = (help: string) => help.match(/(?<=--)[\w.]+(?= <value>)/g) ?? [];
+    const [short, all] = [await printed('--help'), await printed('--help-all')];
+    const guide = await readFile('docs/production.md', 'utf8');
+    const inGuide = /<<EOF\n([^]*?)\nEOF/.exec(guide)![1]!.replaceAll(/=.*/g, '').split('\n');
+    expect(settingsIn(short)).toEqual(expect.arrayContaining(inGuide));
+    expect(settingsIn(short)).toHaveLength(14);
+    expect(short).toContain('run: rocketmq serve --help-all');
+    expect(settingsIn(all)).toEqual(expect.arrayContaining((await printed('-p')).match(/^[\w.]+(?==)/gm)!));
+  });
+
+  it('suggests a flag that only --help-all lists', async () => {
+    const { end, process } = await launch([], { flags: ['--flushDiskTyp', 'ASYNC_FLUSH'] });
+    expect(await end).toBe(64);
+    expect(process.stderr).toContain('Did you mean --flushDiskType?');
   });
 
   it.each([

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { runServe } from 'rocketmq-server/internal/serve';
 import { freeListenPort, ScriptedProcess } from 'rocketmq-core/internal/testing';
-import { generate } from 'selfsigned';
+import { selfSigned } from '../../../../libs/rocketmq-core/testing/certificates.js';
 import { startConsole } from '../../src/server/index.js';
 import { ApiClient } from '../server/api-client.js';
 
@@ -20,11 +20,7 @@ interface Service {
 const run = promisify(execFile);
 
 async function readService(): Promise<Service> {
-  const { cert: TLS_CERT, private: TLS_KEY } = await generate([{ name: 'commonName', value: 'mq' }], {
-    keyType: 'ec',
-    algorithm: 'sha256',
-    extensions: [{ name: 'subjectAltName', altNames: [{ type: 2, value: 'localhost' }] }],
-  });
+  const { cert: TLS_CERT, key: TLS_KEY } = selfSigned('DNS:localhost');
   const env = { ...process.env, MQ: 'localhost', ADMIN_PASSWORD: 'admin-secret', CLUSTER_SECRET: 'cluster-secret', TLS_CERT, TLS_KEY };
   const file = resolve(import.meta.dirname, '../../../../docker/compose.serve.yaml');
   const { stdout } = await run('docker-compose', ['--file', file, 'config', '--format=json'], { env });
