@@ -1,12 +1,12 @@
 // What the backends without savepoints share. Their sends and hooks wait in memory, so that those of an inner transaction can be undone alone.
 import type { Clock } from 'rocketmq-core/client';
 import { bindToCaller, type DatabaseScope } from '../../common/async-storages.js';
-import { outsideOwn } from '../../connection/send-scope.js';
+import { outsideApplication } from '../../connection/send-scope.js';
 import { TransactionEndedError } from '../../common/errors.js';
 import type { OutboxMessage } from '../outbox/outbox-store.js';
 import { logHookError, type EndHook } from '../unit-of-work/end-hooks.js';
 import { OpenTransaction } from '../unit-of-work/open-transaction.js';
-import { turnAssigner } from '../unit-of-work/unit-of-work.js';
+import { sequenceAssigner } from '../unit-of-work/unit-of-work.js';
 
 /** A transaction, or an inner transaction within it. */
 export interface BufferedLevel<Transaction = BufferedTransaction> {
@@ -22,15 +22,15 @@ export const isKept = (level: BufferedLevel | undefined): boolean =>
 export abstract class BufferedTransaction extends OpenTransaction {
   /** The level of each `afterCommit` hook. */
   readonly hookLevels: BufferedLevel[] = [];
-  private readonly sends: { readonly level: BufferedLevel; readonly messages: readonly OutboxMessage[]; readonly turn: number }[] = [];
-  private readonly turnOf = turnAssigner();
+  private readonly sends: { readonly level: BufferedLevel; readonly messages: readonly OutboxMessage[]; readonly sequence: number }[] = [];
+  private readonly sequenceOf = sequenceAssigner();
 
   constructor(clock: Clock, waitMaxMs: number) {
     super({ clock, waitMaxMs, onError: logHookError });
   }
 
   get messages(): OutboxMessage[] {
-    return this.sends.sort((a, b) => a.turn - b.turn).flatMap(({ level, messages }) => (isKept(level) ? messages : []));
+    return this.sends.sort((a, b) => a.sequence - b.sequence).flatMap(({ level, messages }) => (isKept(level) ? messages : []));
   }
 
   /** The levels that contain a message or an `afterCommit` hook which a commit would release. */
@@ -40,9 +40,9 @@ export abstract class BufferedTransaction extends OpenTransaction {
     return levels;
   }
 
-  addAt(level: BufferedLevel, messages: readonly OutboxMessage[], turn?: number): void {
+  addAt(level: BufferedLevel, messages: readonly OutboxMessage[], sequence?: number): void {
     this.assertOpen(level);
-    this.sends.push({ level, messages, turn: this.turnOf(turn) });
+    this.sends.push({ level, messages, sequence: this.sequenceOf(sequence) });
   }
 
   override assertOpen(level?: BufferedLevel): void {
@@ -72,7 +72,7 @@ export abstract class BufferedUnitOfWork<Level extends BufferedLevel> {
   async afterCompletion(work: EndHook): Promise<void> {
     const { open } = this;
     if (open === undefined) return void (await this.outside(() => Promise.resolve(work(true))));
-    const hook = bindToCaller((isCommitted: boolean) => outsideOwn(() => work(isCommitted && isKept(open))));
+    const hook = bindToCaller((isCommitted: boolean) => outsideApplication(() => work(isCommitted && isKept(open))));
     await this.outside(() => open.transaction.addHook(hook));
   }
 

@@ -5,7 +5,7 @@ import { DatabaseScope } from '../../common/async-storages.js';
 import { bindMethods } from '../../common/proxies.js';
 import type { OpenedMongo } from './adapters.js';
 import { DIRECT, TESTED_DRIVERS, type Document, type Session } from './driver.js';
-import { endOwn, noteUse, watchByHand, watchCallback } from './own-sessions.js';
+import { endFollowed, noteUse, watchByHand, watchCallback } from './application-sessions.js';
 import type { MongoScope, MongoTransaction, Operation } from './mongo-transaction.js';
 
 /** Each method with the position of its options. Others, such as createIndex, watch and estimatedDocumentCount, stay outside. */
@@ -175,7 +175,7 @@ function joinSessions(wrap: Wrap): void {
   for (const name of ['commitTransaction', 'abortTransaction']) {
     const end = ({ self, proceed }: Call) => {
       const owner = ownerOf(self);
-      if (owner === undefined) return endOwn(self as Session, name === 'commitTransaction', () => proceed() as Promise<unknown>);
+      if (owner === undefined) return endFollowed(self as Session, name === 'commitTransaction', () => proceed() as Promise<unknown>);
       if (owner.client === self) owner.refuse(`${name} was called on the module's own session. Return to commit, or throw to roll back`);
       setOwner(self, undefined);
       // The driver's `withTransaction` calls this method on every error of a commit.

@@ -12,7 +12,7 @@ import type { RelayOptions } from '../outbox/relay-loop.js';
 import { RocketMQOutbox } from '../outbox/rocketmq-outbox.js';
 import type { OutboxState, StoreDatabase, SupervisedStore } from '../../supervision/supervised-store.js';
 import { logHookError } from '../unit-of-work/end-hooks.js';
-import type { OwnTransaction } from '../unit-of-work/own-transaction.js';
+import type { ApplicationTransaction } from '../unit-of-work/application-transaction.js';
 import { watchOf } from '../unit-of-work/transaction-watch.js';
 import type { OpenedMongo } from './adapters.js';
 import { DIRECT, type Session } from './driver.js';
@@ -91,7 +91,7 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
     const stop = watchOf(opened.client).add({
       hookParts: { clock: server.clock, waitMaxMs: options.connectionTimeoutMs, onError: logHookError },
       isManaged: () => transactions.managed !== undefined,
-      follow: (own) => this.sends.following(own, this.follow(own)),
+      follow: (followed) => this.sends.following(followed, this.follow(followed)),
     });
     connection.stores.addTask({ start: () => undefined, stop: () => Promise.resolve(stop()) });
   }
@@ -110,9 +110,9 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
   }
 
   /** The module's transactions store their messages just before the commit. One that the application has opened itself stores them at once. */
-  async append(session: unknown, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
+  async append(session: unknown, messages: readonly OutboxMessage[], sequence?: number): Promise<void> {
     const owner = ownerOf(session);
-    if (owner !== undefined) return owner.add(session as Session, messages, turn);
+    if (owner !== undefined) return owner.add(session as Session, messages, sequence);
     await this.server.ready();
     assertInTransaction(session);
     await this.rows.insert(messages, { [DIRECT]: true, session, readPreference: 'primary' }, false);
@@ -145,12 +145,12 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
   }
 
   /** A session cannot run two operations at once, and MongoDB has no savepoints, so the messages wait for the commit. */
-  private follow(own: OwnTransaction): Append {
-    const calls: { readonly messages: readonly OutboxMessage[]; readonly turn: number }[] = [];
-    own.beforeCommit = async () => {
-      const messages = calls.sort((a, b) => a.turn - b.turn).flatMap((call) => call.messages);
-      if (messages.length > 0) await this.append(own.client, messages);
+  private follow(followed: ApplicationTransaction): Append {
+    const calls: { readonly messages: readonly OutboxMessage[]; readonly sequence: number }[] = [];
+    followed.beforeCommit = async () => {
+      const messages = calls.sort((a, b) => a.sequence - b.sequence).flatMap((call) => call.messages);
+      if (messages.length > 0) await this.append(followed.client, messages);
     };
-    return (messages, turn) => Promise.resolve(void calls.push({ messages, turn }));
+    return (messages, sequence) => Promise.resolve(void calls.push({ messages, sequence }));
   }
 }

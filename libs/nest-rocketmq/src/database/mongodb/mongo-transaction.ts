@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextImmediate } from 'node:timers/promises';
 import type { DatabaseScope } from '../../common/async-storages.js';
 import { BufferedTransaction, isKept, type BufferedLevel } from '../backend/buffered-transaction.js';
 import { joinRefusal } from '../../common/errors.js';
@@ -120,7 +120,7 @@ export class MongoTransaction extends BufferedTransaction implements CallTransac
     state.hasReturned = true;
     const timer = this.server.clock.after(waitMaxMs, () => this.fail(joinRefusal(UNFINISHED)), 'timeout');
     // Mongoose validates a document and runs its middleware over several ticks before it calls the driver.
-    for (await nextTurn(); state.isOpen && state.isHeld; await nextTurn()) await state.changed();
+    for (await nextImmediate(); state.isOpen && state.isHeld; await nextImmediate()) await state.changed();
     timer.cancel();
     state.beginCommit();
     return result;
@@ -151,9 +151,9 @@ export class MongoTransaction extends BufferedTransaction implements CallTransac
     });
   }
 
-  add(session: Session, messages: readonly OutboxMessage[], turn?: number): void {
+  add(session: Session, messages: readonly OutboxMessage[], sequence?: number): void {
     const level: Level = { transaction: this, parent: this.level };
-    this.addAt(level, messages, turn);
+    this.addAt(level, messages, sequence);
     this.inners.get(session)?.additions.push(level);
   }
 

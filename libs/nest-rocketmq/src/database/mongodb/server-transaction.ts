@@ -3,7 +3,7 @@ import type { Timer } from 'rocketmq-core/client';
 import { sleep, within } from 'rocketmq-core/internal/runtime';
 import { joinRefusal, TransactionFailedError } from '../../common/errors.js';
 import { causeText, DatabaseUnavailableError } from '../../supervision/driver-errors.js';
-import type { TransactionState } from '../unit-of-work/transaction-state.js';
+import type { TransactionProgress } from '../unit-of-work/transaction-progress.js';
 import { DIRECT, type Document, type Session } from './driver.js';
 import { CODES, hasCode, hasLabel, isMongoOutage, mayBeSlowQuery, TransactionConflictError } from './mongo-errors.js';
 import { ANSWER_MS, type MongoServer } from './mongo-server.js';
@@ -51,7 +51,7 @@ export class ServerTransaction {
 
   constructor(
     private readonly server: MongoServer,
-    private readonly state: TransactionState,
+    private readonly state: TransactionProgress,
     private readonly beginning: Beginning,
   ) {
     const { signal } = this.interruption;

@@ -15,8 +15,8 @@ import { rowMaker } from './stored-message.js';
 import type { OpenTransaction } from '../unit-of-work/open-transaction.js';
 import type { UnitOfWork } from '../unit-of-work/unit-of-work.js';
 
-/** @param turn the position of the call among all sends, which decides the order of a key within the transaction */
-export type Append = (messages: readonly OutboxMessage[], turn: number) => Promise<void>;
+/** @param sequence the position of the call among all sends, which decides the order of a key within the transaction */
+export type Append = (messages: readonly OutboxMessage[], sequence: number) => Promise<void>;
 
 export interface Outbox {
   append(transaction: unknown, ...call: Parameters<Append>): Promise<void>;
@@ -43,7 +43,7 @@ function refuse(transaction: OpenTransaction | undefined, text: string): never {
 export class JoinedSends implements ManagedScope {
   private readonly warn = listenerWarnings('RocketMQDatabaseModule');
   private readonly rowOf: ReturnType<typeof rowMaker>;
-  private turns = 0;
+  private lastSequence = 0;
   /** Undefined in the stand-in database, whose commits wait for the relay. */
   topics: OrderedTopics | undefined;
 
@@ -99,11 +99,11 @@ export class JoinedSends implements ManagedScope {
 
   /** Returns the store for the messages of one call. */
   storeOf(transaction: OpenTransaction | undefined, append: Append): StoreMessages {
-    const turn = (this.turns += 1);
+    const sequence = (this.lastSequence += 1);
     const add: StoreMessages['add'] = async (messages) => {
       if (messages.some(({ options }) => options.selector !== undefined)) refuse(transaction, SELECTOR);
       const rows = this.rowsOf(messages);
-      await append(rows, turn).catch((error: unknown) => {
+      await append(rows, sequence).catch((error: unknown) => {
         // Usually nobody looks at the result of `emit`, and the writes must not commit without their message.
         if (!isInvalidInput(error) && !isRolledBack(error)) transaction?.fail(error);
         throw error;

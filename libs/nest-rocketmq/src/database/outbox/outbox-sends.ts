@@ -1,7 +1,7 @@
 import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
 import { asSend, scopeOfSend, type SendScope } from '../../connection/send-scope.js';
 import { clientLogger } from '../../telemetry/core-logger.js';
-import type { OwnTransaction } from '../unit-of-work/own-transaction.js';
+import type { ApplicationTransaction } from '../unit-of-work/application-transaction.js';
 import type { UnitOfWork } from '../unit-of-work/unit-of-work.js';
 import { addRelay } from './connection-relay.js';
 import type { Destinations } from './destinations.js';
@@ -71,12 +71,12 @@ export class OutboxSends {
   }
 
   /** Returns the scope for the sends in a transaction that the application has opened with its library alone. */
-  following(own: OwnTransaction, append: Append): SendScope {
+  following(followed: ApplicationTransaction, append: Append): SendScope {
     const onCommitted = () => {
       this.parts.store.onCommit?.();
       this.missingRelay?.noteCommit();
     };
-    const scope = this.joined.following(own, (...call) => ((own.onCommitted = onCommitted), append(...call)));
+    const scope = this.joined.following(followed, (...call) => ((followed.onCommitted = onCommitted), append(...call)));
     return { ...scope, join: (sender, joined, alone) => scope.join(sender, (store) => asSend(() => joined(store)), alone) };
   }
 

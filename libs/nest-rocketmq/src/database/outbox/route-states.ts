@@ -49,7 +49,7 @@ interface RouteParts {
 /** A circuit breaker for each route. The rows of a failed route stay untouched, and one of them probes it after each pause. */
 export class RouteStates {
   private readonly outages = new Map<string, Outage>();
-  private readonly turns = new Map<string, number>();
+  private readonly rotations = new Map<string, number>();
 
   constructor(private readonly parts: RouteParts) {}
 
@@ -62,15 +62,15 @@ export class RouteStates {
       return { name: `${topic} ${broker ?? ''} ${isOptional}`, topic, broker, isOptional };
     };
     if (!isOptional || brokers.length === 0) return routeAt(0);
-    const turn = (this.turns.get(topic) ?? 0) + 1;
-    this.turns.set(topic, turn);
+    const rotation = (this.rotations.get(topic) ?? 0) + 1;
+    this.rotations.set(topic, rotation);
     for (let tried = 0; tried < brokers.length; tried += 1) {
-      const route = routeAt(key === undefined ? turn + tried : tried);
+      const route = routeAt(key === undefined ? rotation + tried : tried);
       // The rest of a batch waits for a broker that is merely slow, so that it reaches the same queue.
       if (busy.has(route.name) ? key !== undefined && !this.outages.has(route.name) : this.wants(route, entry)) return route;
     }
-    const all = brokers.map((_, at) => routeAt(turn + at));
-    return all.find(({ name }) => !this.outages.has(name)) ?? routeAt(turn);
+    const all = brokers.map((_, at) => routeAt(rotation + at));
+    return all.find(({ name }) => !this.outages.has(name)) ?? routeAt(rotation);
   }
 
   /** @returns undefined while the route works */

@@ -123,7 +123,7 @@ export class MemoryDatabase extends BufferedUnitOfWork<Level> implements UnitOfW
     return managed?.keepOpen(write) ?? write;
   }
 
-  async append(transaction: unknown, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
+  async append(transaction: unknown, messages: readonly OutboxMessage[], sequence?: number): Promise<void> {
     const { open } = this;
     if (this.isMissing(transaction))
       throw new InvalidInput(
@@ -132,7 +132,7 @@ export class MemoryDatabase extends BufferedUnitOfWork<Level> implements UnitOfW
       );
     if (this.isRefused(transaction)) this.limits.refuse('outbox.add');
     if (open === undefined) return this.store(messages);
-    open.transaction.addAt(open, messages, turn);
+    open.transaction.addAt(open, messages, sequence);
   }
 
   lease(onWake: () => void): Promise<OutboxLease> {

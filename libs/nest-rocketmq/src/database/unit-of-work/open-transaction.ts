@@ -1,9 +1,9 @@
 import { runEndHooks, type EndHook, type HookParts } from './end-hooks.js';
-import { TransactionState, type Phase } from './transaction-state.js';
+import { TransactionProgress, type Phase } from './transaction-progress.js';
 
 /** The life cycle of a transaction in any database, whoever has opened it. Its sends and hooks need to know nothing else. */
 export abstract class OpenTransaction {
-  readonly state = new TransactionState();
+  readonly state = new TransactionProgress();
   /** Resolves when the application's hooks have run. Undefined until the transaction has ended, and if there are no hooks. */
   hooksDone: Promise<void> | undefined;
   private hooks: EndHook[] | undefined = [];

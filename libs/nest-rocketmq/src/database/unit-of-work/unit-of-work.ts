@@ -29,11 +29,11 @@ export interface UnitOfWork<Tx = unknown> {
   afterCompletion(work: EndHook): Promise<void>;
 }
 
-/** Returns a function that gives each message of one transaction its turn. A message without one stays behind those that were added before it. */
-export function turnAssigner(): (turn: number | undefined) => number {
-  let lastTurn = 0;
-  return (turn = lastTurn) => {
-    lastTurn = Math.max(lastTurn, turn);
-    return turn;
+/** Returns a function that gives each message of one transaction its sequence. A message without one stays behind those that were added before it. */
+export function sequenceAssigner(): (sequence: number | undefined) => number {
+  let lastSequence = 0;
+  return (sequence = lastSequence) => {
+    lastSequence = Math.max(lastSequence, sequence);
+    return sequence;
   };
 }

@@ -8,7 +8,7 @@ import { signal } from '../../kit/listening.js';
 import { useServer } from '../atomicity/atomicity.suite.js';
 import { helpers, joiningContract, refusal } from '../atomicity/joining.suite.js';
 import { undoneSends } from '../atomicity/undone-sends.suite.js';
-import { ownSqlTransactions } from '../atomicity/own-transactions.suite.js';
+import { applicationSqlTransactions } from '../atomicity/application-transactions.suite.js';
 import { insert } from './ordinary-code.js';
 import { importPrisma8, prisma8, prisma8Client, prisma8Contract, prisma8Pool, runOnPrisma8, type Queries } from './prisma-8.js';
 import { execute, numbers } from './service.js';
@@ -52,7 +52,7 @@ describe('Prisma 8', () => {
   const world = new World('postgres', () => prisma8('postgres', running.server.url));
   joiningContract(world, () => running.rival);
   undoneSends(world);
-  ownSqlTransactions(world);
+  applicationSqlTransactions(world);
 
   describe('with a client of its own', () => {
     const { written } = helpers(world, () => running.rival);

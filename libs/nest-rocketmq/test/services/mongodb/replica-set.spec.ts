@@ -11,7 +11,7 @@ import { clientOptions } from './client-options.suite.js';
 import { MongoWorld } from './mongo-world.js';
 import { mongooseCode } from './mongoose.suite.js';
 import { mongoOutbox } from './outbox.suite.js';
-import { ownSessions } from './own-sessions.suite.js';
+import { applicationSessions } from './application-sessions.suite.js';
 import { mongoTransactions } from './transactions.suite.js';
 
 describe('the MongoDB backend', () => {
@@ -22,7 +22,7 @@ describe('the MongoDB backend', () => {
   describe('with Mongoose 9', () => mongooseCode(world, () => Promise.resolve(mongoose)));
   describe('with data of the application', () => mongoTransactions(world));
   describe('with messages in its outbox', () => mongoOutbox(world));
-  describe('with sessions of the application', () => ownSessions(world));
+  describe('with sessions of the application', () => applicationSessions(world));
   describe('with options on its client', () => clientOptions(world));
   describe('with a client that gives up on a server after five seconds', () => {
     // With the driver's 30 seconds, the first failure would come so late that a slow restart outlasts the minute for which an event waits.

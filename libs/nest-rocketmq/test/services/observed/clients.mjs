@@ -173,7 +173,7 @@ export async function sequelizeCls() {
     get: (name) => storage.getStore()?.get(name),
     set: (name, value) => storage.getStore().set(name, value),
   });
-  return { ...(await sequelize()), sendsFollowOwnTransaction: true };
+  return { ...(await sequelize()), sendsFollowApplicationTransaction: true };
 }
 
 export async function mikroOrm() {

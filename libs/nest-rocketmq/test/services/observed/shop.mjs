@@ -37,7 +37,7 @@ class Orders {
   }
 
   place(id) {
-    if (library.sendsFollowOwnTransaction) return this.client.transaction(() => this.save(id));
+    if (library.sendsFollowApplicationTransaction) return this.client.transaction(() => this.save(id));
     return this.database.transaction(() => this.rollBackInner(id).then(() => this.save(id)));
   }
 
@@ -58,7 +58,7 @@ class OrdersController {
     await this.orders.place(id);
   }
 
-  async placeInOwn({ id }) {
+  async placeInApplication({ id }) {
     const { client, template } = this.orders;
     await client.transaction(async (tx) => {
       // Only a statement shows which code belongs to a transaction that was begun by hand.
@@ -86,10 +86,10 @@ function decorate(type, ofClass, tokens, methods) {
 
 const listener = RocketMQListener({ topic: 'orders', group: 'billing', retry: { backoff: [1000] } });
 decorate(Orders, Injectable(), [RocketMQDatabase, RocketMQTemplate, ...library.tokens], { bill: [Idempotent(), listener] });
-for (const method of ['place', 'placeInOwn', 'duplicate']) Body()(OrdersController.prototype, method, 0);
+for (const method of ['place', 'placeInApplication', 'duplicate']) Body()(OrdersController.prototype, method, 0);
 decorate(OrdersController, Controller(), [Orders], {
   place: [Post('orders')],
-  placeInOwn: [Post('own')],
+  placeInApplication: [Post('own')],
   duplicate: [Post('duplicates')],
 });
 

@@ -11,7 +11,7 @@ import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
 import { isConflict } from '../../../src/supervision/driver-errors.js';
 import { compileNest } from '../../kit/compiled-nest.js';
 import { useServer } from '../atomicity/atomicity.suite.js';
-import { sendsInInnerHooks, suspendedSends, ownSqlTransactions } from '../atomicity/own-transactions.suite.js';
+import { sendsInInnerHooks, suspendedSends, applicationSqlTransactions } from '../atomicity/application-transactions.suite.js';
 import { installed } from '../database/installed.js';
 import { orms, type OrmFolder } from '../database/orms.js';
 import { reasonContract } from '../database/reasons.suite.js';
@@ -70,7 +70,7 @@ describe.each([
 
     if (usesOrms) nestModule(world, name, tools, url);
     reasonContract(world);
-    ownSqlTransactions(world);
+    applicationSqlTransactions(world);
     (name === 'sequelize' ? sendsInInnerHooks : suspendedSends)(world);
 
     it("recognizes a conflict inside the library's error", async () => {

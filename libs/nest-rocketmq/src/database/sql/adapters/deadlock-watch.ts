@@ -1,5 +1,5 @@
 import { isConflict } from '../../../supervision/driver-errors.js';
-import type { OwnTransaction } from '../../unit-of-work/own-transaction.js';
+import type { ApplicationTransaction } from '../../unit-of-work/application-transaction.js';
 
 /**
  * After a deadlock, MySQL has rolled the transaction back, and commits each later statement alone, including one that is already waiting in the
@@ -8,7 +8,7 @@ import type { OwnTransaction } from '../../unit-of-work/own-transaction.js';
 export class DeadlockWatch {
   private readonly running = new Set<Promise<void>>();
 
-  constructor(private readonly own: OwnTransaction) {}
+  constructor(private readonly followed: ApplicationTransaction) {}
 
   /** Notes that a statement is sent. @returns the function that takes its error, if there is one, when it has ended */
   begin(): (error?: unknown) => void {
@@ -16,7 +16,7 @@ export class DeadlockWatch {
     const ended = new Promise<void>((resolve) => (end = resolve));
     this.running.add(ended);
     return (error) => {
-      if (error && isConflict(error)) this.own.conflict ??= error as Error;
+      if (error && isConflict(error)) this.followed.conflict ??= error as Error;
       this.running.delete(ended);
       end();
     };
@@ -24,11 +24,11 @@ export class DeadlockWatch {
 
   /** Sends a statement that must not run outside the transaction. */
   async guard<T>(send: () => Promise<T>): Promise<T> {
-    const { own, running } = this;
+    const { followed, running } = this;
     while (running.size > 0) await Promise.all(running);
-    if (own.conflict === undefined) return send();
-    own.fail(own.conflict);
-    throw own.conflict;
+    if (followed.conflict === undefined) return send();
+    followed.fail(followed.conflict);
+    throw followed.conflict;
   }
 
   /** For a library that does not show which statements write messages. Once the transaction has a send or a hook, all of them take turns. */
@@ -38,6 +38,6 @@ export class DeadlockWatch {
       void sent.then(() => end(), end);
       return sent;
     };
-    return this.own.isUsed ? this.guard(watched) : watched();
+    return this.followed.isUsed ? this.guard(watched) : watched();
   }
 }

@@ -1,7 +1,7 @@
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 import type { Guard, GuardedTransaction } from '../base/interception.js';
 import { hasMethods, override } from './pools.js';
-import { outsideOwn } from '../../../connection/send-scope.js';
+import { outsideApplication } from '../../../connection/send-scope.js';
 import { isolationLevelIn } from '../../../receiving/idempotency/isolation-level.js';
 import type { NoInfer } from 'rocketmq-core/internal/base';
 
@@ -31,7 +31,7 @@ function allowSuspendedSends<Tx>(host: Host<Tx>): void {
   if (!hasMethods(host, 'withoutTransaction')) return;
   const suspend = host.withoutTransaction.bind(host);
   override(host, 'withoutTransaction', <T>(...args: unknown[]) =>
-    host.isTransactionActive() ? outsideOwn(() => suspend<T>(...args)) : suspend<T>(...args),
+    host.isTransactionActive() ? outsideApplication(() => suspend<T>(...args)) : suspend<T>(...args),
   );
 }
 

@@ -1,4 +1,4 @@
-import type { OwnTransaction } from '../../unit-of-work/own-transaction.js';
+import type { ApplicationTransaction } from '../../unit-of-work/application-transaction.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { FindTransaction, GuardedConnection, Participant } from '../base/interception.js';
 import { overlay, override, withPlaceholders } from './pools.js';
@@ -34,9 +34,9 @@ function viewOf(opened: PgliteQueries, participant: Participant): PgliteQueries 
 export const pgliteConnection = (opened: PgliteQueries): GuardedConnection => ({ view: (participant) => viewOf(opened, participant) });
 
 /** drizzle sends all statements of a transaction through `query`, including those that end it or make it read-only. */
-function watched(opened: PgliteQueries, own: OwnTransaction | undefined): PgliteQueries {
-  const query: PgliteQueries['query'] = (text, ...args) => runStatement(own, 'postgres', text, () => opened.query(text, ...args));
-  return own === undefined ? opened : overlay(opened, { query });
+function watched(opened: PgliteQueries, followed: ApplicationTransaction | undefined): PgliteQueries {
+  const query: PgliteQueries['query'] = (text, ...args) => runStatement(followed, 'postgres', text, () => opened.query(text, ...args));
+  return followed === undefined ? opened : overlay(opened, { query });
 }
 
 export function interceptPglite(target: object, find: FindTransaction, watch: TransactionWatch): void {

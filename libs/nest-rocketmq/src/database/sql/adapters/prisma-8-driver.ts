@@ -38,7 +38,7 @@ export interface PooledClient extends PgClient {
 }
 
 /** The client on which a connection of Prisma sends its statements. The module replaces it with a view once its transaction has begun. */
-export interface Lease {
+export interface Checkout {
   client: PooledClient;
 }
 
@@ -52,9 +52,9 @@ const DRIVER_OPTIONS = { cursor: { disabled: true }, preparedStatements: false }
  * Returns a connection of Prisma that releases the client at its end.
  * @param isConfigured whether the session already has the settings, such as DateStyle, that a driver sends when it acquires a connection
  */
-export async function connectionOn(drivers: DriverFactory, lease: Lease, isConfigured: boolean): Promise<DriverConnection> {
+export async function connectionOn(drivers: DriverFactory, checkout: Checkout, isConfigured: boolean): Promise<DriverConnection> {
   let isSkipping = isConfigured;
-  const query = (text: string, values?: unknown[]) => (isSkipping ? Promise.resolve({ rows: [] }) : lease.client.query(text, values));
+  const query = (text: string, values?: unknown[]) => (isSkipping ? Promise.resolve({ rows: [] }) : checkout.client.query(text, values));
   try {
     const driver = drivers.create(DRIVER_OPTIONS);
     // This client has no `release`, so that `destroy` rolls an unfinished transaction back instead of relying on the end of the session.
@@ -64,7 +64,7 @@ export async function connectionOn(drivers: DriverFactory, lease: Lease, isConfi
     // Prisma's callers may end a connection twice, which `pg` refuses.
     let isReleased = false;
     const release = (isBroken: boolean) => {
-      if (!isReleased) lease.client.release(isBroken);
+      if (!isReleased) checkout.client.release(isBroken);
       isReleased = true;
     };
     return {
@@ -73,7 +73,7 @@ export async function connectionOn(drivers: DriverFactory, lease: Lease, isConfi
       destroy: (reason) => connection.destroy(reason).finally(() => release(true)),
     };
   } catch (error) {
-    lease.client.release(true);
+    checkout.client.release(true);
     throw error;
   }
 }
@@ -99,8 +99,8 @@ export async function rowsOn(connecting: Promise<DriverConnection>, request: unk
  * A driver sends one statement at a time. The gate may hold a statement back until an inner transaction has ended, and that transaction may use the
  * same transaction object. Each statement on that object therefore gets a driver of its own, and only the gate orders them.
  */
-export function withoutQueue(connection: DriverConnection, drivers: DriverFactory, lease: Lease): DriverConnection {
-  const connect = () => connectionOn(drivers, { client: overlay(lease.client, { release: ignore }) }, true);
+export function withoutQueue(connection: DriverConnection, drivers: DriverFactory, checkout: Checkout): DriverConnection {
+  const connect = () => connectionOn(drivers, { client: overlay(checkout.client, { release: ignore }) }, true);
   const unqueued = (transaction: DriverTransaction): DriverTransaction => ({
     async *query(request) {
       yield* await rowsOn(connect(), request);

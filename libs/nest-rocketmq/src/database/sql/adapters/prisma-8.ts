@@ -12,7 +12,7 @@ import type { GuardedTransaction, Protected } from '../base/interception.js';
 import { interceptPgPool, pgConnection, surviveLostConnections, transactionOn, type PgClient, type PgPool } from './pg.js';
 import { hasMethods, override, poolOf } from './pools.js';
 import { connectionOn, executeOn, rowsOn, withoutQueue } from './prisma-8-driver.js';
-import type { Driver, DriverConnection, DriverFactory, Lease, PooledClient } from './prisma-8-driver.js';
+import type { Driver, DriverConnection, DriverFactory, Checkout, PooledClient } from './prisma-8-driver.js';
 import { joinMiddleware, type Middleware } from './prisma-8-middleware.js';
 import { optionsFor } from './prisma.js';
 import { watchPoolStatements } from './statement-watch.js';
@@ -54,23 +54,23 @@ export const PRISMA_8_ROUTING = Symbol.for('nest-rocketmq.prisma-8-routing');
 interface Opening {
   readonly isOfModule: boolean;
   isClaimed?: boolean;
-  lease?: Lease;
+  checkout?: Checkout;
 }
 
-const LEASE = Symbol.for('nest-rocketmq.prisma-8-lease');
+const CHECKOUT = Symbol.for('nest-rocketmq.prisma-8-checkout');
 const ADAPTER = Symbol.for('nest-rocketmq.prisma-8-adapter');
-const leaseOf = (transaction: unknown) => Reflect.get(Object(transaction) as object, LEASE) as Lease | undefined;
+const checkoutOf = (transaction: unknown) => Reflect.get(Object(transaction) as object, CHECKOUT) as Checkout | undefined;
 
 const SHARE_POOL = 'Create the client with postgres({ contract, pg: pool }), and pass the same pool to prisma8Adapter';
 const unsupported = (what: string, remedy: string) => new InvalidInput('db', `prisma8Adapter does not support ${what}. ${remedy}`);
 const UNKNOWN_VERSION = ['this version of Prisma 8, whose driver has changed', 'Use a tested version'] as const;
 
 /** Links a transaction object and those of its savepoints to their client, and tells the module's transaction which code belongs to each savepoint. */
-function track(opened: Transaction, lease: Lease | undefined, outer: () => GuardedTransaction | undefined): Transaction {
+function track(opened: Transaction, checkout: Checkout | undefined, outer: () => GuardedTransaction | undefined): Transaction {
   const nest = opened.transaction.bind(opened);
-  Reflect.defineProperty(opened, LEASE, { value: lease });
+  Reflect.defineProperty(opened, CHECKOUT, { value: checkout });
   override(opened, 'transaction', (work) => {
-    const run = () => nest((nested) => work(track(nested, lease, outer)));
+    const run = () => nest((nested) => work(track(nested, checkout, outer)));
     return outer()?.nest(run) ?? run();
   });
   return opened;
@@ -79,7 +79,7 @@ function track(opened: Transaction, lease: Lease | undefined, outer: () => Guard
 /** Sends the statements of one Prisma client either to the transaction of the calling code, or to Prisma's own driver. */
 class JoinedClient {
   private readonly openings = new DatabaseScope<Opening>();
-  private readonly owners = new WeakMap<Lease, GuardedTransaction>();
+  private readonly owners = new WeakMap<Checkout, GuardedTransaction>();
   private readonly configured = new WeakSet<object>();
   private readonly begin: Client['transaction'];
   private isVerified = false;
@@ -109,29 +109,29 @@ class JoinedClient {
 
   async query(transaction: unknown, text: string, values: unknown[]): Promise<unknown> {
     if (isPrisma8(transaction)) return this.pool.query(text, values);
-    const lease = leaseOf(transaction);
-    if (lease === undefined)
+    const checkout = checkoutOf(transaction);
+    if (checkout === undefined)
       throw new InvalidInput('transaction', 'pass the object that db.transaction() or database.transaction() gives to its callback');
     // The gate guards the module's own transactions. After any other, the connection may already serve another caller.
-    if (!this.owners.has(lease) && (transaction as Transaction).invalidated)
+    if (!this.owners.has(checkout) && (transaction as Transaction).invalidated)
       throw new TransactionEndedError('the transaction of Prisma has already ended. Await this operation inside its callback');
-    return lease.client.query(text, values);
+    return checkout.client.query(text, values);
   }
 
   protect(opened: Transaction, owner: GuardedTransaction): Protected<Transaction> | undefined {
-    const lease = leaseOf(opened);
-    if (lease === undefined) return undefined;
-    const connection = pgConnection(lease.client as never, this.pool);
-    lease.client = connection.view(owner.root) as PooledClient;
-    this.owners.set(lease, owner);
+    const checkout = checkoutOf(opened);
+    if (checkout === undefined) return undefined;
+    const connection = pgConnection(checkout.client as never, this.pool);
+    checkout.client = connection.view(owner.root) as PooledClient;
+    this.owners.set(checkout, owner);
     const get = (_: Transaction, name: string | symbol): unknown =>
-      Reflect.get(owner.effects.isInHook && name !== LEASE ? this.db : opened, name);
+      Reflect.get(owner.effects.isInHook && name !== CHECKOUT ? this.db : opened, name);
     return { client: new Proxy(opened, { get }), connection };
   }
 
   private open(opening: Opening, work: Work, options: object | undefined, outer?: GuardedTransaction): Promise<unknown> {
-    const ownerOf = () => outer ?? (opening.lease && this.owners.get(opening.lease));
-    return this.openings.run(opening, () => this.begin((opened) => work(track(opened, opening.lease, ownerOf)), options));
+    const ownerOf = () => outer ?? (opening.checkout && this.owners.get(opening.checkout));
+    return this.openings.run(opening, () => this.begin((opened) => work(track(opened, opening.checkout, ownerOf)), options));
   }
 
   /**
@@ -144,8 +144,9 @@ class JoinedClient {
     const opening: Opening = { isOfModule: false };
     this.pool.on('acquire', record);
     await this.open(opening, () => Promise.resolve(), { timeout: null }).finally(() => this.pool.removeListener('acquire', record));
-    if (opening.lease === undefined) throw unsupported(...UNKNOWN_VERSION);
-    if (!acquired.has(opening.lease.client.connectionParameters)) throw unsupported('a client that has connections of its own', SHARE_POOL);
+    if (opening.checkout === undefined) throw unsupported(...UNKNOWN_VERSION);
+    if (!acquired.has(opening.checkout.client.connectionParameters))
+      throw unsupported('a client that has connections of its own', SHARE_POOL);
     this.isVerified = true;
   }
 
@@ -182,12 +183,12 @@ class JoinedClient {
   /** Inside a transaction, the pool returns a view of that transaction's connection. */
   private async lend(opening?: Opening): Promise<DriverConnection> {
     const isJoined = transactionOn(this.pool) !== undefined;
-    const lease = { client: await this.pool.connect() };
-    const session = lease.client.connectionParameters ?? lease.client;
-    const connection = await connectionOn(this.db.stack.driver, lease, isJoined || this.configured.has(session));
+    const checkout = { client: await this.pool.connect() };
+    const session = checkout.client.connectionParameters ?? checkout.client;
+    const connection = await connectionOn(this.db.stack.driver, checkout, isJoined || this.configured.has(session));
     if (!isJoined) this.configured.add(session);
-    if (opening !== undefined) opening.lease = lease;
-    return opening?.isOfModule === true && !isJoined ? withoutQueue(connection, this.db.stack.driver, lease) : connection;
+    if (opening !== undefined) opening.checkout = checkout;
+    return opening?.isOfModule === true && !isJoined ? withoutQueue(connection, this.db.stack.driver, checkout) : connection;
   }
 }
 
@@ -197,7 +198,7 @@ function revealing(connection: DriverConnection, opening: Opening | undefined): 
   const beginTransaction = async (options: unknown) => {
     const transaction = await connection.beginTransaction(options);
     const client = await transaction.acquireClient?.();
-    if (client !== undefined) opening.lease = { client: client as PooledClient };
+    if (client !== undefined) opening.checkout = { client: client as PooledClient };
     return transaction;
   };
   return { ...connection, beginTransaction };

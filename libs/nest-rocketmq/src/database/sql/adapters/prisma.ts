@@ -107,22 +107,26 @@ function writesRelation(root: Client, { model = '', args }: Request): boolean {
 }
 
 /** Runs a request in a transaction that the application has opened. */
-type RunOwn = (handle: Handle, request: Request, send: () => Promise<unknown>) => Promise<unknown>;
+type RunFollowed = (handle: Handle, request: Request, send: () => Promise<unknown>) => Promise<unknown>;
 
-function ownRequests(root: Client, dialect: DatabaseDialect, watch: TransactionWatch): RunOwn {
+function followedRequests(root: Client, dialect: DatabaseDialect, watch: TransactionWatch): RunFollowed {
   const deadlocks = new WeakMap<object, DeadlockWatch>();
   return async ({ id }, request, send) => {
-    const own = watch.current;
+    const followed = watch.current;
     // The calling code may also hold the client of another transaction.
-    if (own === undefined || !hasMethods(own.client, '_createPrismaPromise') || (await handleOf(own.client as Client))?.id !== id)
+    if (
+      followed === undefined ||
+      !hasMethods(followed.client, '_createPrismaPromise') ||
+      (await handleOf(followed.client as Client))?.id !== id
+    )
       return send();
-    if (dialect === 'mysql' && !deadlocks.has(own)) deadlocks.set(own, new DeadlockWatch(own));
-    const watched = () => deadlocks.get(own)?.run(send) ?? send();
-    return runStatement(own, dialect, request.action.endsWith('Raw') ? statementOf(root, request)[0] : '', watched);
+    if (dialect === 'mysql' && !deadlocks.has(followed)) deadlocks.set(followed, new DeadlockWatch(followed));
+    const watched = () => deadlocks.get(followed)?.run(send) ?? send();
+    return runStatement(followed, dialect, request.action.endsWith('Raw') ? statementOf(root, request)[0] : '', watched);
   };
 }
 
-function interceptRequests(root: Client, open: OpenTransactions, find: FindTransaction, runOwn: RunOwn): void {
+function interceptRequests(root: Client, open: OpenTransactions, find: FindTransaction, runFollowed: RunFollowed): void {
   const execute = root._executeRequest;
   override(root, '_executeRequest', async function (request) {
     const { transaction: given, action } = request;
@@ -137,7 +141,7 @@ function interceptRequests(root: Client, open: OpenTransactions, find: FindTrans
     if (own !== undefined) return run({ participant: own.root, ...(given as Handle), kind: 'itx' });
     const isOrdinary = given === undefined || hasOutlived(given);
     const alone = () => execute.call(this, isOrdinary ? { ...request, transaction: undefined } : request);
-    if (!isOrdinary) return runOwn(given, request, alone);
+    if (!isOrdinary) return runFollowed(given, request, alone);
     const transaction = find();
     if (transaction === undefined) return alone();
     const joined = () => {
@@ -233,7 +237,7 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
   const intercept = (find: FindTransaction, watch: TransactionWatch) => {
     const open: OpenTransactions = new Map();
     Reflect.defineProperty(root, OPEN, { value: open, configurable: true });
-    interceptRequests(root, open, find, ownRequests(root, dialect, watch));
+    interceptRequests(root, open, find, followedRequests(root, dialect, watch));
     interceptTransactions(root, open, find, watch);
     interceptBatches(root, find);
   };

@@ -66,8 +66,8 @@ export function withSavepointNames(sequelize: ClsSequelize, work: () => Promise<
   });
 }
 
-export const clsGuard = (sequelize: ClsSequelize): Pick<Guard<Transaction>, 'own' | 'suspend'> => ({
-  own: {
+export const clsGuard = (sequelize: ClsSequelize): Pick<Guard<Transaction>, 'ambient' | 'suspend'> => ({
+  ambient: {
     current: () => currentOf(sequelize),
     obstacle: (parent, level) =>
       isStrict(level) && ![level, 'SERIALIZABLE'].includes(rootOf(parent).options.isolationLevel)

@@ -21,7 +21,7 @@ interface TransactionOptions {
   readonly readOnly?: boolean;
 }
 
-const OWN = Symbol.for('nest-rocketmq.sequelize-own-transaction');
+const FOLLOWED = Symbol.for('nest-rocketmq.sequelize-own-transaction');
 
 /** Hooks wait for the real commit. Sequelize still decides whether those of an inner transaction are due. */
 function deferHooks(opened: Transaction, isInner = true): Transaction {
@@ -36,12 +36,12 @@ function deferHooks(opened: Transaction, isInner = true): Transaction {
 
 /** A hook of a model belongs to the transaction in its options, such as the one that `findOrCreate` opens. All instances share the base class. */
 function followInHooks(model: Methods<'runHooks'>): void {
-  if (OWN in model || !Reflect.defineProperty(model, OWN, { value: true })) return;
+  if (FOLLOWED in model || !Reflect.defineProperty(model, FOLLOWED, { value: true })) return;
   const { runHooks } = model;
   override(model, 'runHooks', function (this: unknown, ...args) {
     const run = () => runHooks.apply(this, args);
     const { transaction } = Object(args.findLast((arg) => typeof arg === 'object')) as { transaction?: Transaction | null };
-    const within = transaction ? (Reflect.get(rootOf(transaction), OWN) as ((work: () => unknown) => unknown) | undefined) : undefined;
+    const within = transaction ? (Reflect.get(rootOf(transaction), FOLLOWED) as ((work: () => unknown) => unknown) | undefined) : undefined;
     return within === undefined ? run() : within(run);
   });
 }
@@ -49,10 +49,11 @@ function followInHooks(model: Methods<'runHooks'>): void {
 /** Nothing shows which other code belongs to an unmanaged transaction. */
 async function beginUnmanaged(watch: TransactionWatch, begin: () => unknown, isReadOnly: boolean): Promise<Transaction> {
   if (!watch.isActive || isReadOnly) return (await begin()) as Transaction;
-  const own = watch.create();
-  const opened = (await watch.within(own, begin)) as Transaction;
+  const followed = watch.create();
+  const opened = (await watch.within(followed, begin)) as Transaction;
   // `findOrCreate` sets a savepoint in the transaction that it is given.
-  if (own.connection !== undefined) Reflect.defineProperty(opened, OWN, { value: (work: () => unknown) => watch.within(own, work) });
+  if (followed.connection !== undefined)
+    Reflect.defineProperty(opened, FOLLOWED, { value: (work: () => unknown) => watch.within(followed, work) });
   return opened;
 }
 
@@ -102,7 +103,7 @@ export function sequelizeAdapter<Tx>(sequelize: { getDialect(): string; transact
     query,
     guard: {
       ...guard,
-      ...(clsGuard(given) as Pick<Guard<Tx>, 'own' | 'suspend'>),
+      ...(clsGuard(given) as Pick<Guard<Tx>, 'ambient' | 'suspend'>),
       isolationLevel,
       isOrdinaryClient,
       protect(opened, owner) {

@@ -1,7 +1,7 @@
 // Every statement that begins or ends one of the application's own transactions or savepoints passes through a connection of `pg` or `mysql2`,
 // whether a library or the application has written it. So that is where it waits for the transaction's sends, and where its result is learned.
 import { isInSend } from '../../../connection/send-scope.js';
-import type { OwnConnection, OwnTransaction } from '../../unit-of-work/own-transaction.js';
+import type { ApplicationConnection, ApplicationTransaction } from '../../unit-of-work/application-transaction.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { DatabaseDialect } from '../base/database-adapter.js';
 import { savepointOf, startOf, statementsOf, type Statement, type StatementKind } from '../base/statement-classifier.js';
@@ -55,35 +55,35 @@ function controlIn(dialect: DatabaseDialect, text: string): Statement[] {
 }
 
 /** @returns whether one of the statements concerns a savepoint */
-function noteSavepoints(own: OwnTransaction, statements: readonly Statement[]): boolean {
+function noteSavepoints(followed: ApplicationTransaction, statements: readonly Statement[]): boolean {
   let isFound = false;
   for (const statement of statements) {
     const { kind } = statement;
     if (kind !== 'savepoint' && kind !== 'release' && kind !== 'rollback to') continue;
-    own.noteSavepoint(kind, savepointOf(statement));
+    followed.noteSavepoint(kind, savepointOf(statement));
     isFound = true;
   }
   return isFound;
 }
 
-function noteStream(own: OwnTransaction, dialect: DatabaseDialect, args: readonly unknown[]): void {
-  own.hasStream ||= dialect === 'mysql' ? typeof args.at(-1) !== 'function' : hasMethods(args[0], 'submit');
+function noteStream(followed: ApplicationTransaction, dialect: DatabaseDialect, args: readonly unknown[]): void {
+  followed.hasStream ||= dialect === 'mysql' ? typeof args.at(-1) !== 'function' : hasMethods(args[0], 'submit');
 }
 
 /** For a library whose connections cannot be watched: sends a statement of the application's transaction. */
 export async function runStatement<T>(
-  own: OwnTransaction | undefined,
+  followed: ApplicationTransaction | undefined,
   dialect: DatabaseDialect,
   text: string,
   send: () => Promise<T>,
 ): Promise<T> {
-  const statements = own === undefined ? [] : controlIn(dialect, text);
-  if (own === undefined || statements.length === 0 || own.state.isClosed) return send();
-  if (statements.some(isReadOnly)) own.isFollowed = false;
+  const statements = followed === undefined ? [] : controlIn(dialect, text);
+  if (followed === undefined || statements.length === 0 || followed.state.isClosed) return send();
+  if (statements.some(isReadOnly)) followed.isFollowed = false;
   const end = statements.find(({ kind }) => ENDS[dialect].includes(kind));
   // If the commit is refused, the error reaches the library's callback, which rolls back.
-  if (end !== undefined) return own.runEnd(end.kind !== 'rollback', send);
-  if (noteSavepoints(own, statements)) await own.sendsWritten();
+  if (end !== undefined) return followed.runEnd(end.kind !== 'rollback', send);
+  if (noteSavepoints(followed, statements)) await followed.sendsWritten();
   return send();
 }
 
@@ -107,9 +107,9 @@ const reportingTo =
   };
 
 /** Follows the application's transactions on one connection. */
-class Lease {
+class Checkout {
   private readonly dialect: DatabaseDialect;
-  private own: OwnTransaction | undefined;
+  private followed: ApplicationTransaction | undefined;
   /** Set if the application has begun the transaction by hand. */
   private use: (() => void) | undefined;
   /** A statement may also set the access mode of the next transaction, or of the whole session. */
@@ -129,21 +129,21 @@ class Lease {
   }
 
   run(args: readonly unknown[], driven: Send): unknown {
-    const { own, watch, dialect, deadlocks } = this;
+    const { followed, watch, dialect, deadlocks } = this;
     const send = reportingTo(deadlocks, driven);
     const text = textOf(args[0]);
     // The module begins each of its transactions with a list of statements, which is costly to parse.
-    const statements = own !== undefined || watch.isActive || /READ[\s_]+ONLY/i.test(text) ? controlIn(dialect, text) : [];
-    const end = own && statements.find(({ kind }) => ENDS[dialect].includes(kind));
-    const hasSavepoint = own !== undefined && noteSavepoints(own, statements);
+    const statements = followed !== undefined || watch.isActive || /READ[\s_]+ONLY/i.test(text) ? controlIn(dialect, text) : [];
+    const end = followed && statements.find(({ kind }) => ENDS[dialect].includes(kind));
+    const hasSavepoint = followed !== undefined && noteSavepoints(followed, statements);
     this.note(statements, end !== undefined);
-    if (own === undefined) return this.inTurn(args, send);
-    noteStream(own, dialect, args);
-    if (end === undefined) return this.inTurn(args, send, hasSavepoint ? own.sendsWritten() : undefined);
+    if (followed === undefined) return this.inTurn(args, send);
+    noteStream(followed, dialect, args);
+    if (end === undefined) return this.inTurn(args, send, hasSavepoint ? followed.sendsWritten() : undefined);
     // After a deadlock, code may begin again without a ROLLBACK.
-    const isCommit = end.kind === 'commit' || (end.kind !== 'rollback' && own.conflict === undefined);
-    if (own.isUsed) return this.finish(own, isCommit, args, driven);
-    own.end(isCommit);
+    const isCommit = end.kind === 'commit' || (end.kind !== 'rollback' && followed.conflict === undefined);
+    if (followed.isUsed) return this.finish(followed, isCommit, args, driven);
+    followed.end(isCommit);
     return this.inTurn(args, send);
   }
 
@@ -169,8 +169,8 @@ class Lease {
 
   /** The connection has another user. */
   reset(): void {
-    this.own?.end(false);
-    this.own = this.use = this.deadlocks = this.readOnlyFor = undefined;
+    this.followed?.end(false);
+    this.followed = this.use = this.deadlocks = this.readOnlyFor = undefined;
   }
 
   private inTurn(args: readonly unknown[], send: Send, wait?: Promise<unknown>): unknown {
@@ -188,12 +188,12 @@ class Lease {
   }
 
   private note(statements: readonly Statement[], hasEnded: boolean): void {
-    if (hasEnded) this.own = this.use = this.deadlocks = undefined;
+    if (hasEnded) this.followed = this.use = this.deadlocks = undefined;
     for (const statement of statements) this.readOnlyFor = readOnlyAfter(this.dialect, this.readOnlyFor, statement);
     const last = statements.findLast(({ kind }) => kind === 'begin' || ENDS[this.dialect].includes(kind));
-    if (this.own === undefined && last?.kind === 'begin' && this.watch.isActive) this.begin();
+    if (this.followed === undefined && last?.kind === 'begin' && this.watch.isActive) this.begin();
     else this.use?.();
-    if (this.readOnlyFor !== undefined && this.own !== undefined) this.own.isFollowed = false;
+    if (this.readOnlyFor !== undefined && this.followed !== undefined) this.followed.isFollowed = false;
   }
 
   private begin(): void {
@@ -201,31 +201,31 @@ class Lease {
     const { opening } = watch;
     // A pool of `mysql2` has no event for a connection that the application destroys.
     const manual = opening === undefined && this.isByHand ? watch.begin(() => connection.stream?.writable !== false) : undefined;
-    [this.own, this.use] = [opening ?? manual?.own, manual?.use];
-    if (this.own === undefined) return;
-    if (this.dialect === 'mysql') this.deadlocks = new DeadlockWatch(this.own);
-    this.own.connection = this.connectionOf(this.own, this.deadlocks);
+    [this.followed, this.use] = [opening ?? manual?.followed, manual?.use];
+    if (this.followed === undefined) return;
+    if (this.dialect === 'mysql') this.deadlocks = new DeadlockWatch(this.followed);
+    this.followed.connection = this.connectionOf(this.followed, this.deadlocks);
   }
 
   /** After the end of the transaction, a statement would be autocommitted, or run in the transaction of the connection's next user. */
-  private connectionOf({ state }: OwnTransaction, deadlocks: DeadlockWatch | undefined): OwnConnection {
+  private connectionOf({ state }: ApplicationTransaction, deadlocks: DeadlockWatch | undefined): ApplicationConnection {
     const send = (text: string, values?: unknown[]) =>
       state.hasFailed || state.isClosed ? Promise.reject(state.refusal()) : called((done) => this.query([text, values, done]));
     const query: typeof send = (...call) => deadlocks?.guard(() => send(...call)) ?? send(...call);
     return Object.assign(query, { resets: new Set<string>() });
   }
 
-  private finish(own: OwnTransaction, isCommit: boolean, args: readonly unknown[], send: Send): unknown {
+  private finish(followed: ApplicationTransaction, isCommit: boolean, args: readonly unknown[], send: Send): unknown {
     const callback = typeof args.at(-1) === 'function' ? (args.at(-1) as Callback) : undefined;
     let onSent = ignore as () => void;
     const sendLast = (last: (done: Callback) => unknown) => {
       const sent = called(last);
-      for (const text of own.connection?.resets ?? []) this.query([text, ignore]);
+      for (const text of followed.connection?.resets ?? []) this.query([text, ignore]);
       onSent();
       return sent;
     };
     const end = () => sendLast((done) => send([...(callback === undefined ? args : args.slice(0, -1)), done]));
-    const run = () => own.runEnd(isCommit, end, () => sendLast((done) => this.query(['ROLLBACK', done])));
+    const run = () => followed.runEnd(isCommit, end, () => sendLast((done) => this.query(['ROLLBACK', done])));
     const { queue } = this;
     this.holdUntil(new Promise<void>((resolve) => (onSent = resolve)));
     const ended = queue?.then(run) ?? run();
@@ -236,7 +236,7 @@ class Lease {
 }
 
 type Connection = Methods<'query' | 'execute' | 'prepare'> & {
-  readonly [WATCHED]?: Lease;
+  readonly [WATCHED]?: Checkout;
   readonly stream?: { readonly writable: boolean };
 };
 
@@ -254,13 +254,13 @@ export function watchConnectionStatements(given: unknown, watch: TransactionWatc
     return (args: readonly unknown[], self: unknown = connection): unknown =>
       Reflect.apply(own ?? (Object.getPrototypeOf(connection) as Connection)[name], self, args);
   };
-  const lease = new Lease(connection, watch, isByHand, originalOf('query'));
-  override(connection, WATCHED, lease);
+  const checkout = new Checkout(connection, watch, isByHand, originalOf('query'));
+  override(connection, WATCHED, checkout);
   for (const name of (['query', 'execute', 'prepare'] as const).filter((method) => hasMethods(connection, method))) {
     const original = originalOf(name);
     overrideShared(connection, name, function (this: unknown, ...args) {
       if (this !== connection) return original(args, this);
-      return name === 'prepare' ? lease.prepare(args, original) : lease.run(args, original);
+      return name === 'prepare' ? checkout.prepare(args, original) : checkout.run(args, original);
     });
   }
 }
@@ -273,7 +273,7 @@ export function watchPoolStatements(pool: unknown, watch: TransactionWatch, isBy
   // `mysql2` emits no event when it hands a connection to a waiting caller. The last argument of `pg` is the error of a broken connection.
   for (const name of ['releaseConnection', '_release'].filter((method) => hasMethods(pool, method)))
     wrapMethod(pool as unknown as Methods<string>, name, (release, connection: Connection, ...more: unknown[]) => {
-      const [lease, toPool] = [connection[WATCHED], () => release(connection, ...more)];
-      return lease === undefined ? toPool() : lease.release(toPool, Boolean(more[1]));
+      const [checkout, toPool] = [connection[WATCHED], () => release(connection, ...more)];
+      return checkout === undefined ? toPool() : checkout.release(toPool, Boolean(more[1]));
     });
 }

@@ -2,7 +2,7 @@
 import type { EventEmitter } from 'node:events';
 import { dirname, join } from 'node:path';
 import { TransactionEndedError } from '../../../common/errors.js';
-import { outsideOwn } from '../../../connection/send-scope.js';
+import { outsideApplication } from '../../../connection/send-scope.js';
 import type { FindTransaction, GuardedTransaction } from '../base/interception.js';
 import { wrapMethod, type Methods } from './pools.js';
 
@@ -46,7 +46,7 @@ function moveToEnd(emitter: EventEmitter, transaction: GuardedTransaction): void
 
 /** The hooks of an independent transaction run in the context of its caller, but do not belong to the caller's transaction. */
 function separate(emitter: EventEmitter, work: object): void {
-  wrapMethod(emitter as unknown as Methods<'emit'>, 'emit', (emit, ...args) => outsideOwn(() => emit(...args)));
+  wrapMethod(emitter as unknown as Methods<'emit'>, 'emit', (emit, ...args) => outsideApplication(() => emit(...args)));
   Reflect.defineProperty(work, SEPARATE, { value: true });
 }
 

@@ -10,7 +10,7 @@ import { watchPoolStatements } from './statement-watch.js';
 import { watchedPool } from './watched-pools.js';
 import { deferHooks, findHooks, hasSeparateHooks, HOOKS_NOT_FOUND } from './typeorm-transactional-hooks.js';
 import type { IsolationLevel } from '../../../receiving/idempotency/isolation-level.js';
-import type { OwnTransaction } from '../../unit-of-work/own-transaction.js';
+import type { ApplicationTransaction } from '../../unit-of-work/application-transaction.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { NoInfer } from 'rocketmq-core/internal/base';
 
@@ -198,7 +198,7 @@ function join(source: Source, runner: QueryRunner, transaction: GuardedTransacti
 
 /** A runner may be used for several transactions, one after the other. A second call of `startTransaction` within one sets a savepoint. */
 function watchRunner(runner: QueryRunner, watch: TransactionWatch): void {
-  let begun: { readonly own: OwnTransaction; use?: () => void } | undefined;
+  let begun: { readonly followed: ApplicationTransaction; use?: () => void } | undefined;
   const watchUse = () => {
     // Code uses the transaction through the manager, or through `query`, which calls `connect` at once. `save` calls its hooks through the broadcaster.
     for (const name of ['manager', 'broadcaster'] as const) {
@@ -207,18 +207,18 @@ function watchRunner(runner: QueryRunner, watch: TransactionWatch): void {
     }
     wrapMethod(runner, 'connect', (connect) => (begun?.use?.(), connect()));
     for (const name of ['commitTransaction', 'rollbackTransaction'] as const)
-      wrapMethod(runner, name, (end) => (begun === undefined ? end() : watch.within(begun.own, end)));
+      wrapMethod(runner, name, (end) => (begun === undefined ? end() : watch.within(begun.followed, end)));
   };
   wrapMethod(runner, 'startTransaction', (start, ...args) => {
     if (runner.isTransactionActive || watch.opening !== undefined || !watch.isActive) return start(...args);
     if (begun === undefined) watchUse();
     // The pool of a replica is not watched, so its transactions get no connection.
-    const { own, use } = watch.begin(() => own.connection !== undefined && !runner.isReleased);
-    const current: typeof begun = (begun = { own });
+    const { followed, use } = watch.begin(() => followed.connection !== undefined && !runner.isReleased);
+    const current: typeof begun = (begun = { followed });
     // TypeORM's own START TRANSACTION is no use of the transaction.
-    const started = Promise.resolve(watch.within(own, () => start(...args))).then(() => void (current.use = use));
+    const started = Promise.resolve(watch.within(followed, () => start(...args))).then(() => void (current.use = use));
     // Without a connection, nothing else would end it, and the context of a loop would collect one in each round.
-    return started.finally(() => own.connection ?? own.end(false));
+    return started.finally(() => followed.connection ?? followed.end(false));
   });
 }
 

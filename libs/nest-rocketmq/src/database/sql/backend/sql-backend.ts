@@ -60,7 +60,7 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
     this.keys = this.tables.keys;
     this.decisions = this.tables.log;
     this.outbox = this.createOutbox();
-    this.followOwnTransactions();
+    this.followApplicationTransactions();
   }
 
   async onModuleInit(): Promise<void> {
@@ -106,7 +106,7 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
     return this.tables.outbox.backlog(this.destinations.scope);
   }
 
-  private followOwnTransactions(): void {
+  private followApplicationTransactions(): void {
     const { owner, watch } = this.transactions;
     const stop = watch.add({
       hookParts: owner,
@@ -114,7 +114,7 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
         const { transaction, mayDeferBegin } = owner.scope.getStore() ?? {};
         return mayDeferBegin !== undefined || (transaction !== undefined && transaction.status !== 'committed');
       },
-      follow: (own) => this.sends.following(own, this.tables.outbox.follow(own)),
+      follow: (followed) => this.sends.following(followed, this.tables.outbox.follow(followed)),
     });
     this.connection.stores.addTask({ start: () => undefined, stop: () => Promise.resolve(stop()) });
   }

@@ -122,11 +122,11 @@ function writing(table: string, locks: MySqlLocks): Pick<OutboxSql, 'lockKeys' |
       await locks.lockKeys(query, keys);
       await this.insert(query, rows);
     },
-    async moveToEnd(query, keys, marks, turns) {
+    async moveToEnd(query, keys, marks, sequences) {
       await limitIdleTime(query);
       await locks.lockKeys(query, keys);
       const rows = await markedRows(query, table, marks);
-      for (const part of ascendingParts(rows.sort((a, b) => (turns[a.id] ?? 0) - (turns[b.id] ?? 0)))) {
+      for (const part of ascendingParts(rows.sort((a, b) => (sequences[a.id] ?? 0) - (sequences[b.id] ?? 0)))) {
         await query(`INSERT INTO ${table} (${COLUMNS}) SELECT ${COLUMNS} FROM ${at(table, part)} ORDER BY list.wanted`, part);
         await query(`DELETE target FROM ${at(table, part)}`, part);
       }

@@ -7,7 +7,7 @@ import type { ServerSession } from './server-session.js';
 import { affectsResults, callsOf, mayConcernSession, settingsOf, type Setting } from './session-effects.js';
 import { aftermathOf } from './statement-errors.js';
 import { usesSnapshot } from '../base/statement-classifier.js';
-import type { TransactionState } from '../../unit-of-work/transaction-state.js';
+import type { TransactionProgress } from '../../unit-of-work/transaction-progress.js';
 
 const REFUSALS = {
   foreignSettings:
@@ -55,7 +55,7 @@ export class SharedSession {
   private readonly temporaryTables = new Set<string>();
 
   constructor(
-    private readonly state: TransactionState,
+    private readonly state: TransactionProgress,
     private readonly server: ServerSession,
     private readonly inners: InnerTransactions,
   ) {}
@@ -76,7 +76,7 @@ export class SharedSession {
 
   /** Whether the statement, or the state in which it finds the session, requires `prepare`. */
   isConcerned(access: Access): boolean {
-    return this.configuredBy !== undefined || access.own?.hasLock === true || mayConcernSession(this.server.dialect, access);
+    return this.configuredBy !== undefined || access.enclosing?.hasLock === true || mayConcernSession(this.server.dialect, access);
   }
 
   /**
@@ -134,8 +134,8 @@ export class SharedSession {
   }
 
   /** The earlier values of the local settings that another connection's inner transaction has changed. */
-  private foreignSettings({ own }: Access): InnerTransaction['settings'] | undefined {
-    return this.inners.holders.find((holder) => holder.hasSettings && holder !== own && holder.kind !== 'ambient')?.settings;
+  private foreignSettings({ enclosing }: Access): InnerTransaction['settings'] | undefined {
+    return this.inners.holders.find((holder) => holder.hasSettings && holder !== enclosing && holder.kind !== 'ambient')?.settings;
   }
 
   private async withSettings<T>(settings: InnerTransaction['settings'], send: () => PromiseLike<T>): Promise<T> {
@@ -187,11 +187,11 @@ export class SharedSession {
   }
 
   private beforeCall(name: string, key: string, access: Access): void {
-    const { member, own } = access;
+    const { member, enclosing } = access;
     if (this.describesOther(name, key, member)) this.refuse('foreignResult');
     if (name.includes('_unlock')) {
       // A rollback to a savepoint frees the lock of `keepUntilCommit`, which would leave the writes before that savepoint unprotected.
-      if (own !== undefined && (this.locks.get(key) ?? access).own !== own)
+      if (enclosing !== undefined && (this.locks.get(key) ?? access).enclosing !== enclosing)
         this.inners.savepoints.onRollback(() => this.state.refuse(REFUSALS.advisoryLock));
       this.locks.delete(key);
     }

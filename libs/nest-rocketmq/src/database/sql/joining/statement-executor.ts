@@ -11,7 +11,7 @@ import { savepointError, type ServerSession } from './server-session.js';
 import type { SharedSession } from './shared-session.js';
 import { aftermathOf } from './statement-errors.js';
 import { callsFunction, changesSession, savepointOf, SESSION_RESET, takesLock, type StatementKind } from '../base/statement-classifier.js';
-import type { TransactionState } from '../../unit-of-work/transaction-state.js';
+import type { TransactionProgress } from '../../unit-of-work/transaction-progress.js';
 import type { TransactionScope } from './transaction-scope.js';
 import { UncommittedRows } from './uncommitted-rows.js';
 import { isolationLevelIn } from '../../../receiving/idempotency/isolation-level.js';
@@ -19,7 +19,7 @@ import { isolationLevelIn } from '../../../receiving/idempotency/isolation-level
 export interface ExecutorParts {
   readonly clock: Clock;
   readonly scope: TransactionScope;
-  readonly state: TransactionState;
+  readonly state: TransactionProgress;
   readonly server: ServerSession;
   readonly inners: InnerTransactions;
   readonly session: SharedSession;
@@ -101,17 +101,17 @@ export class StatementExecutor {
     if (!isApplication) return;
     session.assertOwnSettings(access, false);
     if (!/^(INSERT|UPDATE|DELETE)\b|\bFROM\s+STDIN\b/i.test(access.text.trimStart())) return;
-    if (access.own !== undefined && access.own.savepoint === undefined) access.own.hasUnprotectedWrite = true;
+    if (access.enclosing !== undefined && access.enclosing.savepoint === undefined) access.enclosing.hasUnprotectedWrite = true;
     inners.recordWrite(access);
   }
 
   /** The transactions inside an ambient one are a part of it, so its savepoint must precede theirs. */
-  private startsAtBegin({ own }: Access): boolean {
-    return this.parts.isApplication && own?.kind === 'ambient' && !own.isUndone;
+  private startsAtBegin({ enclosing }: Access): boolean {
+    return this.parts.isApplication && enclosing?.kind === 'ambient' && !enclosing.isUndone;
   }
 
-  private isLate({ kind, own, frame }: Access): boolean {
-    return own?.isUndone === true || (ACCESSING.includes(kind) && this.parts.inners.savepoints.isRolledBack(frame));
+  private isLate({ kind, enclosing, frame }: Access): boolean {
+    return enclosing?.isUndone === true || (ACCESSING.includes(kind) && this.parts.inners.savepoints.isRolledBack(frame));
   }
 
   private async executeAfterEnd<T>({ kind, frame }: Access, send: Send<T>, sendAside?: Send<T>): Promise<T | undefined> {
@@ -159,12 +159,12 @@ export class StatementExecutor {
   /** @returns undefined for a read that runs in the transaction @throws TransactionEndedError */
   private readAside<T>(access: Access, sendAside: Send<T> | undefined): PromiseLike<T> | undefined {
     const { state, inners, session } = this.parts;
-    const { own, member, text } = access;
+    const { enclosing, member, text } = access;
     const hasWrittenThere = ({ kind, inserted, updated }: InnerTransaction) =>
       kind !== 'ambient' && (namesAny(inserted, text) || namesAny(updated, text));
-    const holder = member.isRoot ? undefined : inners.holders.find((other) => other !== own && hasWrittenThere(other));
+    const holder = member.isRoot ? undefined : inners.holders.find((other) => other !== enclosing && hasWrittenThere(other));
     if (holder === undefined) return undefined;
-    if (sendAside !== undefined && own === undefined && !session.isConfigured && this.uncommitted.areOnlyOf(holder, access))
+    if (sendAside !== undefined && enclosing === undefined && !session.isConfigured && this.uncommitted.areOnlyOf(holder, access))
       return sendAside();
     if (namesAny(holder.updated, text)) throw state.refuse(DIRTY_READ);
     return undefined;
@@ -181,7 +181,7 @@ export class StatementExecutor {
       state.assertOpen();
       return session.send(access, send);
     };
-    const prepareAndSend = () => session.prepare(access, access.own).then(sendInSession);
+    const prepareAndSend = () => session.prepare(access, access.enclosing).then(sendInSession);
     let result: T | undefined;
     try {
       result = await this.sendOne(access, isConcerned ? prepareAndSend : sendInSession);
@@ -213,10 +213,10 @@ export class StatementExecutor {
   }
 
   /** MySQL undoes a failed statement by itself. Plain reads rarely fail, and a savepoint can double their round trips. */
-  private needsSavepoint({ kind, member, own, isPlainRead }: Access): boolean {
+  private needsSavepoint({ kind, member, enclosing, isPlainRead }: Access): boolean {
     const { server, inners } = this.parts;
     if (server.dialect !== 'postgres' || member.isRoot || member.inner !== undefined || !ACCESSING.includes(kind)) return false;
-    return !isPlainRead || inners.holders.at(-1) !== own;
+    return !isPlainRead || inners.holders.at(-1) !== enclosing;
   }
 
   private async checkUnprotected({ member }: Access, error: unknown): Promise<void> {
@@ -272,7 +272,7 @@ export class StatementExecutor {
         'a multi-statement query tried to begin or end a transaction. Send each statement separately, or use database.outside()',
       );
     if (kind === 'committing' && /^LOCK\s+TABLES?\b/.test(head)) throw state.refuse(TABLE_LOCK);
-    if (kind === 'committing' && (inners.writes > 0 || access.own?.savepoint !== undefined)) throw state.refuse(prematureEnd(head));
+    if (kind === 'committing' && (inners.writes > 0 || access.enclosing?.savepoint !== undefined)) throw state.refuse(prematureEnd(head));
   }
 
   /**

@@ -89,8 +89,17 @@ export class StatementGate {
     const { scope, server, isApplication } = this.parts;
     const [frame, statement] = [scope.getStore(), parseStatement(server.dialect, text)];
     const { kind, head } = statement;
-    const own = member.inner ?? ownerAt(frame?.inner, member.isRoot || !isApplication);
-    return { kind, head, text, values: Array.isArray(values) ? values : [], isPlainRead: isPlainRead(statement, text), member, frame, own };
+    const enclosing = member.inner ?? ownerAt(frame?.inner, member.isRoot || !isApplication);
+    return {
+      kind,
+      head,
+      text,
+      values: Array.isArray(values) ? values : [],
+      isPlainRead: isPlainRead(statement, text),
+      member,
+      frame,
+      enclosing,
+    };
   }
 
   /** A BEGIN counts from its submission, because a parallel transaction may start while that BEGIN is queued. */
@@ -99,7 +108,7 @@ export class StatementGate {
     if (kind !== 'begin' && kind !== 'characteristics') return access;
     if (kind === 'begin' && this.parts.state.isOpen) this.parts.inners.begin(access);
     if (isStrict(isolationLevelIn(head))) (member.inner ?? member).isStrict = true;
-    return { ...access, own: member.inner };
+    return { ...access, enclosing: member.inner };
   }
 
   /** Code that does not await its statements relies on their order on its connection. The transaction object is shared by parallel code. */
@@ -116,15 +125,15 @@ export class StatementGate {
   }
 
   private inTurn<T>(access: Access, work: Send<T>): Promise<T> {
-    const { own = { waiting: 0 } } = access;
+    const { enclosing = { waiting: 0 } } = access;
     const leave = () => this.turns.leave();
     const run = () => {
-      own.waiting -= 1;
+      enclosing.waiting -= 1;
       const result = this.send(work);
       result.then(leave, leave);
       return result;
     };
-    own.waiting += 1;
+    enclosing.waiting += 1;
     return this.turns.take((isIdle) => this.mustWait(access, isIdle))?.then(run) ?? run();
   }
 

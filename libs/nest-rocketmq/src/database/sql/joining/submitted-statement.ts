@@ -26,5 +26,5 @@ export interface Access extends Statement {
   readonly member: Member;
   readonly frame: Frame | undefined;
   /** The inner transaction that it belongs to. */
-  readonly own: InnerTransaction | undefined;
+  readonly enclosing: InnerTransaction | undefined;
 }

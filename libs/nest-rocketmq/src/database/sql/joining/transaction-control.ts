@@ -6,7 +6,7 @@ import { holdsBack, namesAny, overtakes } from './wait-rules.js';
 import { Savepoints, type Issuer } from './savepoints.js';
 import type { ServerSession } from './server-session.js';
 import { locksRows, tablesOf, takesLock, usesSnapshot } from '../base/statement-classifier.js';
-import type { TransactionState } from '../../unit-of-work/transaction-state.js';
+import type { TransactionProgress } from '../../unit-of-work/transaction-progress.js';
 
 const JOINED_ROLLBACK =
   'the application issued a rollback, either directly or in an inner transaction that had joined this one. To keep the outer transaction from failing, commit the inner transaction, or run it in database.outside()';
@@ -31,9 +31,9 @@ function recordTables({ isStrict, tables, inserted }: InnerTransaction, access: 
   if (isLocked || access.kind === 'write') for (const table of tablesOf(access.text)) (isLocked ? tables : inserted).add(table);
 }
 
-function recordInCallbacks({ frame, own, member, text }: Access): void {
-  for (let at = frame?.inner; at !== undefined; at = at.parent) at.hasForeignWrite ||= at.kind === 'callback' && at !== own;
-  if (own?.hasForeignWrite === true && member.isRoot && text.endsWith(MODULE_STATEMENT)) own.hasAmbiguousEffect = true;
+function recordInCallbacks({ frame, enclosing, member, text }: Access): void {
+  for (let at = frame?.inner; at !== undefined; at = at.parent) at.hasForeignWrite ||= at.kind === 'callback' && at !== enclosing;
+  if (enclosing?.hasForeignWrite === true && member.isRoot && text.endsWith(MODULE_STATEMENT)) enclosing.hasAmbiguousEffect = true;
 }
 
 /** @param result what the callback of `mysql2` has received. Any other result may stand for a change */
@@ -54,7 +54,7 @@ export class InnerTransactions {
   private time = 0;
 
   constructor(
-    private readonly state: TransactionState,
+    private readonly state: TransactionProgress,
     private readonly server: ServerSession,
   ) {}
 
@@ -82,39 +82,39 @@ export class InnerTransactions {
     return this.holders.some((holder) => holdsBack(holder, access, isIdle));
   }
 
-  issuerOf({ member, frame, own: joined }: Access): Issuer {
+  issuerOf({ member, frame, enclosing: joined }: Access): Issuer {
     return { frame, joined: joined?.kind === 'ambient' ? undefined : joined, isRoot: member.isRoot };
   }
 
   /** Starts the inner transaction of a statement that is about to run. @returns undefined when there is nothing to send */
   start(access: Access): Promise<void> | undefined {
-    const { own } = access;
-    if (own?.status !== 'open' || own.startedAt !== undefined) return undefined;
-    own.startedAt = this.time += 1;
-    own.hasOldSnapshot = this.hasSnapshot;
-    this.holders.push(own);
-    return this.prepare(own, access);
+    const { enclosing } = access;
+    if (enclosing?.status !== 'open' || enclosing.startedAt !== undefined) return undefined;
+    enclosing.startedAt = this.time += 1;
+    enclosing.hasOldSnapshot = this.hasSnapshot;
+    this.holders.push(enclosing);
+    return this.prepare(enclosing, access);
   }
 
   /** Records what a statement that is about to run means for the isolation of the open inner transactions. @throws TransactionEndedError */
   observe(access: Access): void {
-    const { own, text, isPlainRead, member } = access;
+    const { enclosing, text, isPlainRead, member } = access;
     this.hasSnapshot ||= usesSnapshot(access, text);
     for (const holder of this.holders) {
       holder.isDirty ||= !isPlainRead;
       holder.isOvertaken ||= overtakes(holder, access);
     }
-    if (own === undefined) return;
-    if (!member.isRoot) this.assertNotOvertaken(own, access);
-    own.hasLock ||= takesLock(access, text);
-    if (own.kind !== 'ambient') recordTables(own, access);
+    if (enclosing === undefined) return;
+    if (!member.isRoot) this.assertNotOvertaken(enclosing, access);
+    enclosing.hasLock ||= takesLock(access, text);
+    if (enclosing.kind !== 'ambient') recordTables(enclosing, access);
   }
 
   /** A write may have failed on the uncommitted row of another connection. If that row is then rolled back, the error was wrong. */
   recordFailure(access: Access): void {
-    const { own, kind, text } = access;
-    if (own !== undefined) own.hasFailedStatement = own.isDirty = true;
-    if (kind === 'write' && this.holders.some((holder) => holder !== own && namesAny(holder.inserted, text)))
+    const { enclosing, kind, text } = access;
+    if (enclosing !== undefined) enclosing.hasFailedStatement = enclosing.isDirty = true;
+    if (kind === 'write' && this.holders.some((holder) => holder !== enclosing && namesAny(holder.inserted, text)))
       this.savepoints.recordWrite(this.issuerOf(access));
   }
 

@@ -11,7 +11,8 @@ export class UncommittedRows {
   private readonly unread: Access[] = [];
 
   record(access: Access): void {
-    if (access.own === undefined && this.unread.length < UNREAD_MAX && access.text.length <= UNREAD_LENGTH_MAX) this.unread.push(access);
+    if (access.enclosing === undefined && this.unread.length < UNREAD_MAX && access.text.length <= UNREAD_LENGTH_MAX)
+      this.unread.push(access);
     else this.examine(access, this.soleWriters);
   }
 
@@ -23,13 +24,13 @@ export class UncommittedRows {
   }
 
   private examine(access: Access, soleWriters: Map<string, InnerTransaction | undefined>): void {
-    const { own, kind, head, text } = access;
+    const { enclosing, kind, head, text } = access;
     if (/^(SELECT\s+)?SET(_CONFIG)?\b/.test(head)) return;
     const namesAll = kind === 'write' && /^(INSERT|UPDATE|DELETE|REPLACE)\b/.test(head);
     const isUpdate = kind === 'write' && locksRows(access, text);
     for (const table of [...(kind === 'write' ? tablesOf(text) : []), ...(namesAll ? [] : [ANY_TABLE])]) {
-      soleWriters.set(table, !soleWriters.has(table) || soleWriters.get(table) === own ? own : undefined);
-      if (isUpdate) own?.updated.add(table);
+      soleWriters.set(table, !soleWriters.has(table) || soleWriters.get(table) === enclosing ? enclosing : undefined);
+      if (isUpdate) enclosing?.updated.add(table);
     }
   }
 

@@ -4,17 +4,22 @@ import type { Access } from './submitted-statement.js';
 import { isInside, type InnerTransaction } from './inner-transaction.js';
 import { callsFunction, locksRows, tablesOf } from '../base/statement-classifier.js';
 
-const runsInside = (holder: InnerTransaction, { own, frame }: Access) => own === holder || isInside(frame?.inner, holder);
+const runsInside = (holder: InnerTransaction, { enclosing, frame }: Access) => enclosing === holder || isInside(frame?.inner, holder);
 
 /** False when the holder's own code may have submitted the statement, and be waiting for it. */
-function isParallel(holder: InnerTransaction, { own, frame }: Access): boolean {
+function isParallel(holder: InnerTransaction, { enclosing, frame }: Access): boolean {
   if (holder.kind !== 'manual' || !isInside(frame?.inner, holder.parent)) return true;
-  return own !== undefined && own.startedAt === undefined && !isInside(holder, own) && own.begunAt < (holder.startedAt ?? 0);
+  return (
+    enclosing !== undefined &&
+    enclosing.startedAt === undefined &&
+    !isInside(holder, enclosing) &&
+    enclosing.begunAt < (holder.startedAt ?? 0)
+  );
 }
 
 /** After a failed statement, PostgreSQL would refuse the statements of other connections too. */
-const awaitsRollback = (holder: InnerTransaction, { own }: Access) =>
-  holder.hasFailedStatement && own !== holder && holder.kind !== 'ambient';
+const awaitsRollback = (holder: InnerTransaction, { enclosing }: Access) =>
+  holder.hasFailedStatement && enclosing !== holder && holder.kind !== 'ambient';
 
 export const namesAny = (tables: ReadonlySet<string>, text: string): boolean =>
   tables.size > 0 && tablesOf(text).some((table) => tables.has(table));
@@ -41,8 +46,8 @@ export function holdsBack(holder: InnerTransaction, access: Access, isIdle: bool
 
 /** Whether a statement that was not held back might have had to wait for the holder's locks. A routine can touch any table. */
 export function overtakes(holder: InnerTransaction, access: Access): boolean {
-  const { own, kind, text } = access;
-  if (own === holder || holder.kind === 'ambient') return false;
+  const { enclosing, kind, text } = access;
+  if (enclosing === holder || holder.kind === 'ambient') return false;
   const isRoutine = kind === 'procedure' || (kind === 'read' && callsFunction(text) && !locksRows(access, text));
   return isRoutine ? holder.hasLock : locksRows(access, text) && namesAny(holder.tables, text);
 }

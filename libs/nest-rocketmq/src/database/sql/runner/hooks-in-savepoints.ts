@@ -5,7 +5,7 @@ import type { Savepoints } from '../joining/savepoints.js';
 import type { Frame, TransactionScope } from '../joining/transaction-scope.js';
 import type { OpenTransaction } from '../../unit-of-work/open-transaction.js';
 import { bindToCaller } from '../../../common/async-storages.js';
-import { outsideOwn } from '../../../connection/send-scope.js';
+import { outsideApplication } from '../../../connection/send-scope.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
 
 export type HookOwner<Tx> = HookParts & { readonly scope: TransactionScope; readonly adapter: DatabaseAdapter<Tx> };
@@ -73,7 +73,7 @@ export class DeferredEffects<Tx> {
     const { scope, adapter } = this.parts.owner;
     const isUndone = this.watchCaller(isIndependent);
     const outside: EndHook = (isCommitted) => {
-      const run = () => outsideOwn(() => scope.run(frame, async () => await hook(isCommitted && !isUndone())));
+      const run = () => outsideApplication(() => scope.run(frame, async () => await hook(isCommitted && !isUndone())));
       return adapter.guard?.suspend !== undefined && adapter.current?.() !== undefined ? adapter.guard.suspend(run) : run();
     };
     // In the caller's context, a library whose ambient transaction cannot be suspended would use the one that has ended.

@@ -117,7 +117,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     const transaction = this.managed;
     return (
       this.adapter.current?.() ??
-      (transaction?.status === 'open' || transaction?.isGuarded ? transaction.client : this.adapter.guard?.own?.current())
+      (transaction?.status === 'open' || transaction?.isGuarded ? transaction.client : this.adapter.guard?.ambient?.current())
     );
   }
 
@@ -141,12 +141,12 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   /** Fails the transaction of the calling code if a row that is written through the client would outlast its rollback. @returns the cause */
   refuseOrdinary(client: Tx): Error | undefined {
     if (this.enclosing(client) !== undefined || this.adapter.guard?.isOrdinaryClient(client) !== true) return undefined;
-    const own = this.watch.current;
-    const open = [this.managed, own].find((transaction) => transaction?.status === 'open');
+    const followed = this.watch.current;
+    const open = [this.managed, followed].find((transaction) => transaction?.status === 'open');
     if (open === undefined) return void this.options.onMissingTransaction?.();
     const error = new InvalidInput('transaction', ORDINARY_CLIENT);
     // Nobody may be awaiting the call, and the writes must not commit without their message. The watch holds only a used transaction back.
-    own?.sends();
+    followed?.sends();
     open.fail(error);
     return error;
   }
@@ -162,7 +162,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
     const { managed, current } = this;
     // The application has opened this transaction itself, with a `@Transactional()` method.
     if (current !== undefined && current !== managed?.client)
-      return managed === undefined ? this.joinOwn(current, work, options) : work(current);
+      return managed === undefined ? this.joinApplication(current, work, options) : work(current);
     const alone = () => this.run(work, options);
     return managed === undefined ? alone() : managed.route(() => managed.join(() => work(managed.client), options.isolationLevel), alone);
   }
@@ -294,11 +294,11 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
   }
 
   /** @throws InvalidInput */
-  private joinOwn<T>(current: Tx, work: (transaction: Tx) => PromiseLike<T>, options: RunOptions): Promise<T> {
-    const own = this.adapter.guard?.own;
-    const obstacle = own?.obstacle(current, options.isolationLevel);
+  private joinApplication<T>(current: Tx, work: (transaction: Tx) => PromiseLike<T>, options: RunOptions): Promise<T> {
+    const ambient = this.adapter.guard?.ambient;
+    const obstacle = ambient?.obstacle(current, options.isolationLevel);
     if (obstacle !== undefined) throw new InvalidInput('isolationLevel', obstacle);
-    const run = async (transaction: Tx) => await (own?.nest(transaction, work) ?? work(transaction));
+    const run = async (transaction: Tx) => await (ambient?.nest(transaction, work) ?? work(transaction));
     if (this.watch.current !== undefined) return run(current);
     // The watch does not follow this transaction, but the sends of the work certainly belong to it.
     const onBegun = (adopted: { hasKnownEnd: boolean }) => void (adopted.hasKnownEnd = false);

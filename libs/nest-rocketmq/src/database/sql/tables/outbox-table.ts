@@ -14,7 +14,7 @@ import { WITH_ROWS, RELAY_IDLE_SECONDS, type OutboxMessage, type OutboxUpkeep, t
 import { appendRows, sendWriter } from './outbox-writer.js';
 import type { BatchStore, RowsLease } from '../../outbox/relay-store.js';
 import type { Append } from '../../outbox/joined-sends.js';
-import type { OwnTransaction } from '../../unit-of-work/own-transaction.js';
+import type { ApplicationTransaction } from '../../unit-of-work/application-transaction.js';
 import { onAnyConnection } from '../runner/spare-connection.js';
 import type { SentTable } from './sent-table.js';
 import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
@@ -37,7 +37,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   /** Whether messages have been committed since the last batch began. */
   private hasNewCommit = false;
   private hasBatchFailed = false;
-  private readonly followed = new WeakMap<OwnTransaction, { readonly query: Query; readonly steps: CommitSteps }>();
+  private readonly followed = new WeakMap<ApplicationTransaction, { readonly query: Query; readonly steps: CommitSteps }>();
   private relayLevel: 'REPEATABLE READ' | undefined;
   private readonly reportEnd = (isCommitted: boolean) => {
     this.hasNewCommit ||= isCommitted;
@@ -72,47 +72,48 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   }
 
   /** Returns the function that adds the sends of a transaction which the application has opened with its library alone. */
-  follow(own: OwnTransaction): Append {
-    const query = own.connection ?? this.runner.queryIn(own.client as Tx);
+  follow(followed: ApplicationTransaction): Append {
+    const query = followed.connection ?? this.runner.queryIn(followed.client as Tx);
     const steps: CommitSteps = new Map();
-    this.followed.set(own, { query, steps });
-    own.beforeCommit = async () => {
+    this.followed.set(followed, { query, steps });
+    followed.beforeCommit = async () => {
       // Hooks must not take the COMMIT of an aborted transaction for a success, and the library does not show its result.
-      if (own.hasHooks && own.connection === undefined && this.runner.owner.adapter.dialect === 'postgres') await query('SELECT 1');
+      if (followed.hasHooks && followed.connection === undefined && this.runner.owner.adapter.dialect === 'postgres')
+        await query('SELECT 1');
       for (const step of steps.values()) await step.run(query);
     };
-    const write: Append = async (messages, turn) => {
+    const write: Append = async (messages, sequence) => {
       for (const message of messages) this.assertStorable(message);
-      const rows = messages.map((message) => ({ ...message, turn }));
+      const rows = messages.map((message) => ({ ...message, sequence }));
       try {
-        if (own.state.isOpen) await appendRows(this.sql, query, rows, () => Promise.resolve(this.mayReorder ? steps : undefined));
+        if (followed.state.isOpen) await appendRows(this.sql, query, rows, () => Promise.resolve(this.mayReorder ? steps : undefined));
       } catch (error) {
         // The rollback that has begun or must follow withdraws the message anyway, and its own error says more.
-        if (!own.state.hasFailed && !isAborted(error)) throw error;
+        if (!followed.state.hasFailed && !isAborted(error)) throw error;
       }
-      if (!own.hasKnownEnd) this.onAppend?.();
+      if (!followed.hasKnownEnd) this.onAppend?.();
     };
     // `pg` warns about a connection on which several statements wait.
     let last: Promise<unknown> = Promise.resolve();
     return (...call) => {
       const written = last.then(() => write(...call));
       last = written.catch(() => undefined);
-      if (!own.hasStream) return written;
+      if (!followed.hasStream) return written;
       // The caller may not read on before its send has resolved, so only the commit waits for the row.
-      void own.keepOpen(written.catch((error: unknown) => own.fail(error)));
+      void followed.keepOpen(written.catch((error: unknown) => followed.fail(error)));
       return Promise.resolve();
     };
   }
 
-  /** @param turn is given for a send that joins the current transaction */
-  async append(transaction: Tx, messages: readonly OutboxMessage[], turn?: number): Promise<void> {
-    const own = this.runner.managedBy(transaction);
-    const [managed, query] = own === undefined ? [this.runner.managed, this.runner.queryIn(transaction)] : [own, own.query];
-    const rows = turn === undefined ? messages : messages.map((message) => ({ ...message, turn }));
+  /** @param sequence is given for a send that joins the current transaction */
+  async append(transaction: Tx, messages: readonly OutboxMessage[], sequence?: number): Promise<void> {
+    const given = this.runner.managedBy(transaction);
+    const [managed, query] = given === undefined ? [this.runner.managed, this.runner.queryIn(transaction)] : [given, given.query];
+    const rows = sequence === undefined ? messages : messages.map((message) => ({ ...message, sequence }));
     for (const message of messages) this.assertStorable(message);
-    const isPostponed = managed !== undefined && (await this.postpone(managed, rows, turn === undefined ? query : undefined));
+    const isPostponed = managed !== undefined && (await this.postpone(managed, rows, sequence === undefined ? query : undefined));
     if (!isPostponed) await appendRows(this.sql, query, rows, () => this.commitStepsOf(transaction, query));
-    if (managed === undefined || turn === undefined) this.onAppend?.();
+    if (managed === undefined || sequence === undefined) this.onAppend?.();
     else managed.onClose(this.reportEnd);
   }
 
@@ -203,8 +204,8 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   private async commitStepsOf(transaction: Tx, query: Query): Promise<CommitSteps | undefined> {
     if (!this.mayReorder) return undefined;
     const { runner } = this;
-    const { current: own } = runner.watch;
-    const sends = own && this.followed.get(own);
+    const { current: followed } = runner.watch;
+    const sends = followed && this.followed.get(followed);
     // The transaction's earlier sends move to the end of the table, so this message has to move with them.
     if (sends?.steps.has(this.sql) === true && (await this.shareConnection(query, sends.query))) return sends.steps;
     // Inside a `@Transactional()` method, `runner.current` is the object of the inner transaction.

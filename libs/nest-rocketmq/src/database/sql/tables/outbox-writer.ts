@@ -1,7 +1,7 @@
 // The messages of a key must be sent in the order of their commits, which no table records. So a transaction locks its keys directly before it
 // commits, and then inserts its rows, or moves those that it had to insert earlier to the end of the table. These locks are its last ones and are
 // taken in sorted order, so they cannot be part of a deadlock.
-import { turnAssigner } from '../../unit-of-work/unit-of-work.js';
+import { sequenceAssigner } from '../../unit-of-work/unit-of-work.js';
 import type { Query } from '../base/database-adapter.js';
 import type { CommitSteps, OutboxRow, OutboxSql, Unordered } from '../base/dialect.js';
 import type { OutboxMessage } from '../../outbox/outbox-store.js';
@@ -15,7 +15,7 @@ const STATEMENT_BYTES = 256 * 1024;
 export const attributesJson = ({ destinations, ...others }: OutboxMessage['attributes']) => JSON.stringify({ destinations, ...others });
 
 /** Codecs and interceptors may finish in any order, so a joined send carries the position of its call. */
-type Appended = OutboxMessage & { readonly turn?: number };
+type Appended = OutboxMessage & { readonly sequence?: number };
 
 const locking = ({ turnsOf }: OutboxSql, query: Query, keys: string[], step: (keys: string[]) => Promise<void>) =>
   query.awaitKeys?.({ keys, turnsOf }, () => step(keys)) ?? step(keys);
@@ -23,24 +23,24 @@ const locking = ({ turnsOf }: OutboxSql, query: Query, keys: string[], step: (ke
 class KeyOrder implements Unordered {
   readonly keys = new Set<string>();
   readonly marks: string[] = [];
-  private readonly turns: Record<string, number> = {};
-  /** A row that is inserted again after a rollback to a savepoint keeps its first turn. */
+  private readonly sequences: Record<string, number> = {};
+  /** A row that is inserted again after a rollback to a savepoint keeps its first sequence. */
   private readonly ids = new Set<string>();
-  private readonly turnOf = turnAssigner();
+  private readonly sequenceOf = sequenceAssigner();
 
   constructor(private readonly sql: OutboxSql) {}
 
-  add({ id, orderingKey, turn: given }: Appended): void {
+  add({ id, orderingKey, sequence: given }: Appended): void {
     if (orderingKey === undefined || this.ids.has(id)) return;
     this.ids.add(id);
     this.keys.add(orderingKey);
-    const turn = this.turnOf(given);
-    if (turn > 0) this.turns[id] = turn;
+    const sequence = this.sequenceOf(given);
+    if (sequence > 0) this.sequences[id] = sequence;
   }
 
   async run(query: Query): Promise<void> {
     if (this.marks.length > 0)
-      await locking(this.sql, query, [...this.keys].sort(), (keys) => this.sql.moveToEnd(query, keys, this.marks, this.turns));
+      await locking(this.sql, query, [...this.keys].sort(), (keys) => this.sql.moveToEnd(query, keys, this.marks, this.sequences));
   }
 }
 
@@ -65,9 +65,9 @@ async function insert(sql: OutboxSql, query: Query, messages: readonly OutboxMes
 const sortedKeysOf = (messages: readonly OutboxMessage[]) => [...new Set(messages.flatMap(({ orderingKey }) => orderingKey ?? []))].sort();
 
 function inOrderOfCalls(messages: readonly Appended[]): Appended[] {
-  const turnOf = turnAssigner();
-  const ranked = messages.map((message) => ({ message, turn: turnOf(message.turn) }));
-  return ranked.sort((a, b) => a.turn - b.turn).map(({ message }) => message);
+  const sequenceOf = sequenceAssigner();
+  const ranked = messages.map((message) => ({ message, sequence: sequenceOf(message.sequence) }));
+  return ranked.sort((a, b) => a.sequence - b.sequence).map(({ message }) => message);
 }
 
 /** @param steps of the transaction, or undefined if its rows cannot be moved */

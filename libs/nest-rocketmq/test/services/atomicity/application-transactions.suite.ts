@@ -2,15 +2,15 @@ import { eventually } from 'rocketmq-core/internal/testing';
 import type { DataSource, EntitySubscriberInterface } from 'typeorm';
 import { seedsOf } from '../../../../rocketmq-core/test/kit/seeds.js';
 import { SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
-import { ownScopes } from '../../../src/connection/send-scope.js';
+import { applicationScopes } from '../../../src/connection/send-scope.js';
 import type { SendInterceptor } from '../../../src/index.js';
-import { ownTransactions } from '../../database/backend/own-transactions.suite.js';
+import { applicationTransactions } from '../../database/backend/application-transactions.suite.js';
 import { signal } from '../../kit/listening.js';
 import { Write } from '../database/libraries.js';
 import { insert, type Begin, type Run } from '../database/ordinary-code.js';
 import type { World } from '../database/world.js';
 import { refusal } from './joining.suite.js';
-import { followedWays, searchOwnTransactions } from './own-search.js';
+import { followedWays, searchApplicationTransactions } from './application-search.js';
 
 /** A transaction that is begun by hand is noticed once its code has used it. */
 const afterRead = (begin: Begin) => (work: () => Promise<void>) => begin(async (run) => void (await run('SELECT 1'), await work()));
@@ -21,12 +21,12 @@ async function start(world: World) {
   return { ...service, published, send: (payload: number) => service.template.send(world.topic, payload) };
 }
 
-export function ownSearch(world: World): void {
+export function applicationSearch(world: World): void {
   it(
     'lets the sends and hooks of generated programs follow the transactions of the library alone',
     async () => {
       for (const seed of seedsOf(searches.atomicity)) {
-        expect(await searchOwnTransactions(world, seed)).toEqual([]);
+        expect(await searchApplicationTransactions(world, seed)).toEqual([]);
         await world.renew();
       }
     },
@@ -34,8 +34,8 @@ export function ownSearch(world: World): void {
   );
 }
 
-export function ownSqlTransactions(world: World): void {
-  ownTransactions(async () => {
+export function applicationSqlTransactions(world: World): void {
+  applicationTransactions(async () => {
     const { transactional, isByHand } = world.library.ordinary;
     const ways = followedWays(world).map((begin) => {
       const isManual = isByHand?.(begin) === true;
@@ -44,7 +44,7 @@ export function ownSqlTransactions(world: World): void {
     return { ...(await start(world)), topic: world.topic, ways };
   });
 
-  ownSearch(world);
+  applicationSearch(world);
 
   it('lets sends leave once a statement has committed the transaction or made it read-only', async () => {
     const { send, warnings, published } = await start(world);
@@ -356,7 +356,7 @@ export function typeOrmSubscribers(world: World): void {
         await expect(runner.startTransaction()).rejects.toBe(refusal);
         await runner.release();
       }
-      expect(ownScopes()).toHaveLength(1);
+      expect(applicationScopes()).toHaveLength(1);
     });
   });
 

@@ -11,20 +11,20 @@ import {
 import { signal } from '../../kit/listening.js';
 
 /** One way to open a transaction with the library. */
-export interface OwnTransaction {
+export interface ApplicationTransaction {
   readonly begin: (work: () => Promise<void>) => Promise<unknown>;
   readonly isManual: boolean;
   /** Whether `database.transaction` becomes a part of it. */
   readonly isAmbient?: boolean;
 }
 
-export interface OwnTransactionStage {
+export interface ApplicationTransactionStage {
   readonly app: INestApplicationContext;
   readonly database: RocketMQDatabase<unknown>;
   readonly template: RocketMQTemplate;
   readonly warnings: string[];
   readonly topic: string;
-  readonly ways: readonly OwnTransaction[];
+  readonly ways: readonly ApplicationTransaction[];
   /** Waits for the relay, and returns the payloads of the topic. */
   readonly published: () => Promise<number[]>;
 }
@@ -33,7 +33,7 @@ const declined = new Error('declined');
 const decline = () => Promise.reject(declined);
 const KEY = { shardingKey: 'order-1' };
 
-export function ownTransactions(start: () => Promise<OwnTransactionStage>): void {
+export function applicationTransactions(start: () => Promise<ApplicationTransactionStage>): void {
   describe('a transaction of the library alone', () => {
     it('withdraws every kind of send with its rollback, and releases it with its commit, whether or not it is awaited', async () => {
       const { app, template, warnings, topic, ways, published } = await start();

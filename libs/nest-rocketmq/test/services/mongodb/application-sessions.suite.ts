@@ -1,7 +1,7 @@
 import type { ClientSession } from 'mongodb';
 import mongoose, { type Connection } from 'mongoose';
 import { mongodbAdapter, mongooseAdapter } from '../../../src/index.js';
-import { ownTransactions, type OwnTransaction } from '../../database/backend/own-transactions.suite.js';
+import { applicationTransactions, type ApplicationTransaction } from '../../database/backend/application-transactions.suite.js';
 import { instrumented } from '../../kit/instrumented.js';
 import { signal } from '../../kit/listening.js';
 import type { MongoWorld } from './mongo-world.js';
@@ -9,7 +9,7 @@ import type { MongoWorld } from './mongo-world.js';
 const declined = new Error('declined');
 
 /** A transaction that is begun by hand is noticed once its code has used it after an await. */
-const byHand = (connection: Connection, write: (session: ClientSession) => Promise<unknown>): OwnTransaction => ({
+const byHand = (connection: Connection, write: (session: ClientSession) => Promise<unknown>): ApplicationTransaction => ({
   isManual: true,
   async begin(work) {
     const session = await connection.startSession();
@@ -25,7 +25,7 @@ const byHand = (connection: Connection, write: (session: ClientSession) => Promi
   },
 });
 
-export function ownSessions(world: MongoWorld): void {
+export function applicationSessions(world: MongoWorld): void {
   let connection: Connection;
   let Note: mongoose.Model<{ text?: string }>;
   beforeAll(async () => {
@@ -35,9 +35,9 @@ export function ownSessions(world: MongoWorld): void {
   });
   afterAll(() => connection.close());
 
-  ownTransactions(async () => {
+  applicationTransactions(async () => {
     const service = await world.start({ adapter: mongooseAdapter(connection) });
-    const ways: OwnTransaction[] = [
+    const ways: ApplicationTransaction[] = [
       { isManual: false, begin: (work) => connection.transaction(work) },
       { isManual: false, begin: (work) => connection.getClient().withSession((session) => session.withTransaction(work)) },
       byHand(connection, (session) => new Note().save({ session })),

@@ -3,14 +3,14 @@ import 'reflect-metadata';
 import { jest } from '@jest/globals';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
 import { OrderedSends } from '../../../src/database/outbox/ordered-sends.js';
-import { OwnTransaction } from '../../../src/database/unit-of-work/own-transaction.js';
+import { ApplicationTransaction } from '../../../src/database/unit-of-work/application-transaction.js';
 import { typeOrm } from '../database/libraries.js';
 import { World } from '../database/world.js';
 import { useServer } from './atomicity.suite.js';
-import { searchOwnTransactions } from './own-search.js';
+import { searchApplicationTransactions } from './application-search.js';
 
 const SEEDS_MAX = 10;
-const { prototype } = OwnTransaction;
+const { prototype } = ApplicationTransaction;
 
 const faults: readonly (readonly [string, () => unknown])[] = [
   ['a send leaves before the commit', () => jest.spyOn(prototype, 'route').mockImplementation((_, alone) => alone())],
@@ -30,7 +30,7 @@ describe('the search in transactions of the library alone', () => {
     let violations: string[] = [];
     for (let seed = 1; seed <= SEEDS_MAX && violations.length === 0; seed += 1) {
       if (seed > 1) await world.renew();
-      violations = await searchOwnTransactions(world, seed);
+      violations = await searchApplicationTransactions(world, seed);
     }
     expect(violations.join()).toContain('but found');
   });

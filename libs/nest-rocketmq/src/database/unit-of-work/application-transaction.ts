@@ -9,11 +9,11 @@ export interface Follower {
   /** Whether a transaction that opens now is one of the module's own, or lies inside one. */
   isManaged(): boolean;
   /** Is called once for each transaction that has a send or a hook. */
-  follow(transaction: OwnTransaction): SendScope;
+  follow(transaction: ApplicationTransaction): SendScope;
 }
 
 /** Sends a statement on the connection of a transaction, ahead of those that wait for its sends. */
-export interface OwnConnection {
+export interface ApplicationConnection {
   (text: string, values?: unknown[]): Promise<unknown>;
   readonly resets: Set<string>;
 }
@@ -22,11 +22,11 @@ export interface OwnConnection {
  * A transaction that the application has opened with its library alone. Its sends write their rows into that very transaction, so the database
  * decides what a rollback undoes. Its hooks wait here, and so this class follows its savepoints.
  */
-export class OwnTransaction extends OpenTransaction implements FollowedTransaction {
+export class ApplicationTransaction extends OpenTransaction implements FollowedTransaction {
   /** The library's transaction object. */
   client: unknown;
   /** Set if the statements of the transaction are watched. Whoever has set it calls `commit` and `end`. */
-  connection: OwnConnection | undefined;
+  connection: ApplicationConnection | undefined;
   /** False for a transaction that only reads, or whose code can no longer be recognized. Its earlier sends and hooks still follow it. */
   isFollowed = true;
   /** False if the transaction outlasts the code that is watched. */

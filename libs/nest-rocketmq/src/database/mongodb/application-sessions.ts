@@ -1,22 +1,22 @@
 // Reports the transactions that the application opens on its own sessions to the watch.
-import type { OwnTransaction } from '../unit-of-work/own-transaction.js';
+import type { ApplicationTransaction } from '../unit-of-work/application-transaction.js';
 import { watchOf } from '../unit-of-work/transaction-watch.js';
 import type { Session } from './driver.js';
 
-const OWN = Symbol.for('nest-rocketmq.mongodb-own-transaction');
+const FOLLOWED = Symbol.for('nest-rocketmq.mongodb-own-transaction');
 
 /** A session may be used for several transactions, one after the other. This is its latest. */
 interface Latest {
-  readonly own: OwnTransaction;
+  readonly followed: ApplicationTransaction;
   readonly use?: () => void;
 }
 
-const latestOf = (session: unknown) => (session as { readonly [OWN]?: Latest } | null | undefined)?.[OWN];
+const latestOf = (session: unknown) => (session as { readonly [FOLLOWED]?: Latest } | null | undefined)?.[FOLLOWED];
 
 function setLatest(session: Session, value: Latest): void {
-  latestOf(session)?.own.end(false);
-  value.own.client = session;
-  Reflect.defineProperty(session, OWN, { value, configurable: true });
+  latestOf(session)?.followed.end(false);
+  value.followed.client = session;
+  Reflect.defineProperty(session, FOLLOWED, { value, configurable: true });
 }
 
 export const noteUse = (session: unknown): void => latestOf(session)?.use?.();
@@ -29,13 +29,13 @@ export function watchByHand(client: object, session: Session): void {
 }
 
 export const watchCallback = (client: object, session: Session, work: () => unknown, run: (work: () => unknown) => Promise<unknown>) =>
-  watchOf(client).open(work, run, { onBegun: (own) => setLatest(session, { own }) });
+  watchOf(client).open(work, run, { onBegun: (followed) => setLatest(session, { followed }) });
 
 /** Runs `commitTransaction` or `abortTransaction`. */
-export function endOwn(session: Session, isCommit: boolean, proceed: () => Promise<unknown>): Promise<unknown> {
-  const own = latestOf(session)?.own;
+export function endFollowed(session: Session, isCommit: boolean, proceed: () => Promise<unknown>): Promise<unknown> {
+  const followed = latestOf(session)?.followed;
   // After its callback, `withTransaction` may try the commit several times. The watch learns the result from that method.
-  if (own === undefined || own.state.isClosed || (isCommit && own.status === 'committing')) return proceed();
-  if (!own.isUsed) return (own.end(isCommit), proceed());
-  return own.runEnd(isCommit, proceed, () => session.abortTransaction({}));
+  if (followed === undefined || followed.state.isClosed || (isCommit && followed.status === 'committing')) return proceed();
+  if (!followed.isUsed) return (followed.end(isCommit), proceed());
+  return followed.runEnd(isCommit, proceed, () => session.abortTransaction({}));
 }

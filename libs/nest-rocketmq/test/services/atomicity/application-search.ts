@@ -100,7 +100,7 @@ class Program {
 }
 
 /** @returns the violations */
-export async function searchOwnTransactions(world: World, seed: number): Promise<string[]> {
+export async function searchApplicationTransactions(world: World, seed: number): Promise<string[]> {
   await world.execute('DELETE FROM writes');
   const service = await world.start();
   const ways = followedWays(world);

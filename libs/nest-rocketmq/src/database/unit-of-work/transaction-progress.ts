@@ -5,7 +5,7 @@ import { causeText } from '../../supervision/driver-errors.js';
 export type Phase = 'open' | 'committing' | 'committed' | 'failed';
 
 /** The state of one transaction, which its statement gate and its life cycle share. */
-export class TransactionState {
+export class TransactionProgress {
   /** The work has returned, and the transaction waits for what the work did not await. */
   hasReturned = false;
   /** Control is back with the library, which now commits or rolls back. */
