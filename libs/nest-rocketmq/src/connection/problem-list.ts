@@ -22,10 +22,6 @@ export interface ProblemReading {
 
 /** The problems of one connection. The health check, the metrics and the reports of the consumers all read this list. */
 export class ProblemList {
-  /** Set by the part that runs the consumers. */
-  ofGroups: () => readonly ApplicationProblem[] = () => [];
-  /** Set by the connection when it has created its client. @internal */
-  ofSends: () => readonly ApplicationProblem[] = () => [];
   private ofOutbox: readonly ApplicationProblem[] = [];
   private measurement: { readonly done: Promise<unknown>; readonly untilMs: number } | undefined;
 
@@ -33,6 +29,7 @@ export class ProblemList {
     private readonly status: ConnectionStatus,
     private readonly stores: StoreSupervisor,
     private readonly clock: Clock,
+    readonly sources: Readonly<Record<'ofSends' | 'ofGroups', () => readonly ApplicationProblem[]>>,
   ) {}
 
   /** Queries the outbox without using the cached result. Never rejects. */
@@ -68,8 +65,8 @@ export class ProblemList {
     const { error, unstarted } = this.status;
     return [
       ...(error === undefined ? [] : [{ kind: 'connection', text: error.message }]),
-      ...this.ofSends(),
-      ...this.ofGroups(),
+      ...this.sources.ofSends(),
+      ...this.sources.ofGroups(),
       ...unstarted().map((text) => ({ kind: 'not-started', text })),
       ...this.stores.problems.map((text) => ({ kind: 'database', text })),
       ...ofOutbox,

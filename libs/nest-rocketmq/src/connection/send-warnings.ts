@@ -22,7 +22,6 @@ const tagsOf = ({ selector }: ListenerSettings): string[] =>
 
 /** Warns once about a send that succeeds, but probably does not reach the application's listeners as intended. */
 export class SendWarnings {
-  listeners: () => readonly ListenerSettings[] = () => [];
   transactionListenerOf: (topic: string, tag: string | undefined) => string | undefined = () => undefined;
   private readonly logger = new Logger('RocketMQTemplate');
   private readonly checked = new Map<string, Map<unknown, CheckedDestination>>();
@@ -30,7 +29,10 @@ export class SendWarnings {
   private readonly warned = new Set<string>();
   private checkedCount = 0;
 
-  constructor(private readonly options: RocketMQConnectionOptions) {}
+  constructor(
+    private readonly options: RocketMQConnectionOptions,
+    private readonly listeners: () => readonly ListenerSettings[],
+  ) {}
 
   check({ topic, tag }: OutgoingAbout, options: Pick<SendOptions, 'shardingKey' | 'selector'>, isTransactional: boolean): void {
     const { shardingKey, selector } = options;

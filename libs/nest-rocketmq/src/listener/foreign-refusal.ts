@@ -1,6 +1,6 @@
 // A method can refuse a message in a form that is no outcome: as a listener of the client or of Java does, or with a `Retry` or `Reject` that has
 // lost its brand in a worker thread, in `@TransformInstanceToPlain()` or in JSON. Taking that for an ordinary result would acknowledge the message.
-import type { CallRecord } from './call-state.js';
+import type { CallRecord } from './call-record.js';
 import { Ack, CLONE_MARK, isOutcome, Reject, Retry, type Outcome, type RetryOptions } from './outcome.js';
 
 type Fields = RetryOptions & { readonly reason?: string } & Readonly<Record<string, unknown>>;

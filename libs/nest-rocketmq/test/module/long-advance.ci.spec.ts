@@ -139,7 +139,7 @@ describe('a long advance of the test clock', () => {
   it('moves on while a listener waits for the clock, and does not deliver its message again', async () => {
     const wait = (): Promise<void> =>
       new Promise<void>((resolve) => scene.connection.clock.after(5 * MINUTE_MS, resolve)).then(
-        () => void scene.problems.push(...scene.connection.problems.ofGroups()),
+        () => void scene.problems.push(...scene.connection.problems.sources.ofGroups()),
       );
     const scene = await start({}, { loadBalancing: 'message' }, wait);
     await scene.template.send('reminders', 'slow', { delayMs: DAY_MS });

@@ -74,7 +74,7 @@ describe('the health of an application with a listener in trouble', () => {
     const { clock, problems } = app.get(RocketMQConnection);
     const laterMs = clock.monotonic() + ms;
     const spy = jest.spyOn(clock, 'monotonic').mockReturnValue(laterMs);
-    const found = problems.ofGroups();
+    const found = problems.sources.ofGroups();
     spy.mockRestore();
     return found;
   }
@@ -144,7 +144,7 @@ describe('the health of an application with a listener in trouble', () => {
     await cluster.send('orders', ['a']);
     await begun.fired;
     const found = groupProblemsAfter(afterMs);
-    jest.spyOn(app.get(RocketMQConnection).problems, 'ofGroups').mockReturnValue(found);
+    jest.spyOn(app.get(RocketMQConnection).problems.sources, 'ofGroups').mockReturnValue(found);
     const result = await health();
     end.fire();
     expect(result).toEqual({ status, [status === 'up' ? 'warning' : 'error']: expect.stringContaining('billing is stalled') });

@@ -84,10 +84,8 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
       marks,
       relay,
     });
-    this.outbox = new RocketMQOutbox<unknown>(connection, this, keepOpen);
-    this.outbox.destinations = this.destinations;
-    this.outbox.transactionOf = ownerOf;
-    this.outbox.topics = this.sends.topics;
+    const parts = { destinations: this.destinations, transactionOf: ownerOf, topics: this.sends.topics };
+    this.outbox = new RocketMQOutbox<unknown>(connection, this, keepOpen, parts);
     const stop = watchOf(opened.client).add({
       hookParts: { clock: server.clock, waitMaxMs: options.connectionTimeoutMs, onError: logHookError },
       isManaged: () => transactions.managed !== undefined,

@@ -113,9 +113,8 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
       if (isSerializable) await server.locks.updateOne({ _id: 'serializable' }, { $inc: { uses: 1 } }, { ...joined, upsert: true });
       await options.claim?.(joined);
     };
-    const beginning = { claim, onLongWait: leave, watchdog: parts.watchdog, waitMaxMs: parts.connectionTimeoutMs };
+    const beginning = { claim, onLongWait: leave, watchdog: parts.watchdog, waitMaxMs: parts.connectionTimeoutMs, isSerializable };
     const transaction = new MongoTransaction(server, parts.scope, beginning, this.warnOnce);
-    transaction.isSerializable = isSerializable;
     setOwner(transaction.client, transaction);
     const ended = this.complete(transaction, work, options).finally(() => this.end(transaction, options, leave));
     if (options.isListener === true) this.ofListeners.set(transaction, ended);

@@ -72,7 +72,7 @@ function hasChanged({ method, args }: Operation, result: unknown): boolean {
 export class MongoTransaction extends BufferedTransaction implements CallTransaction {
   readonly remote: ServerTransaction;
   readonly isOptimistic = true;
-  isSerializable = false;
+  readonly isSerializable: boolean;
   hasSentCommit = false;
   private readonly root: Level = { transaction: this };
   private readonly inners = new Map<Session | undefined, Inner>();
@@ -85,10 +85,11 @@ export class MongoTransaction extends BufferedTransaction implements CallTransac
   constructor(
     readonly server: MongoServer,
     private readonly scope: MongoScope,
-    beginning: Beginning & { readonly waitMaxMs: number },
+    beginning: Beginning & { readonly waitMaxMs: number; readonly isSerializable: boolean },
     private readonly warnOnce: (text: string) => void,
   ) {
     super(server.clock, beginning.waitMaxMs);
+    this.isSerializable = beginning.isSerializable;
     this.remote = new ServerTransaction(server, this.state, beginning);
   }
 

@@ -22,6 +22,15 @@ export interface Outbox {
   append(transaction: unknown, ...call: Parameters<Append>): Promise<void>;
 }
 
+interface Parts {
+  readonly connection: RocketMQConnection;
+  readonly destinations: Destinations;
+  readonly transactions: UnitOfWork;
+  readonly outbox: Outbox;
+  /** Undefined in the stand-in database, whose commits wait for the relay. */
+  readonly topics?: OrderedTopics;
+}
+
 const DISCARDED =
   'sent a message after its transaction had failed, so the message was discarded. To send from an exception filter or a background task, use database.outside()';
 const REMEDY = 'send the message in database.afterCommit(), or in database.outside() if it has to leave at once';
@@ -44,30 +53,23 @@ export class JoinedSends implements ManagedScope {
   private readonly warn = listenerWarnings('RocketMQDatabaseModule');
   private readonly rowOf: ReturnType<typeof rowMaker>;
   private lastSequence = 0;
-  /** Undefined in the stand-in database, whose commits wait for the relay. */
-  topics: OrderedTopics | undefined;
 
-  constructor(
-    private readonly connection: RocketMQConnection,
-    private readonly destinations: Destinations,
-    private readonly transactions: UnitOfWork,
-    private readonly outbox: Outbox,
-  ) {
-    this.rowOf = rowMaker(connection);
+  constructor(private readonly parts: Parts) {
+    this.rowOf = rowMaker(parts.connection);
   }
 
   takesSends(): boolean {
-    return this.transactions.managed !== undefined;
+    return this.parts.transactions.managed !== undefined;
   }
 
   readonly join: SendScope['join'] = (...send) => {
-    const { managed, current } = this.transactions;
+    const { managed, current } = this.parts.transactions;
     if (managed === undefined) return send[2]();
-    return this.following(managed, (...call) => this.outbox.append(managed.client ?? current, ...call)).join(...send);
+    return this.following(managed, (...call) => this.parts.outbox.append(managed.client ?? current, ...call)).join(...send);
   };
 
   refuse(text: string): void {
-    refuse(this.transactions.managed, text);
+    refuse(this.parts.transactions.managed, text);
   }
 
   /** Returns the scope for the sends in one transaction. */
@@ -77,7 +79,7 @@ export class JoinedSends implements ManagedScope {
       if (transaction.status === 'failed') this.warn(DISCARDED);
       const write = async () => {
         transaction.assertOpen();
-        if (this.destinations.reaches(sender)) return joined(store);
+        if (this.parts.destinations.reaches(sender)) return joined(store);
         return refuse(
           transaction,
           `a send on the connection "${sender.name}" cannot join the transaction, because the outbox belongs to another cluster or namespace. ` +
@@ -112,7 +114,7 @@ export class JoinedSends implements ManagedScope {
     };
     const keepOrder = (topic: string) => {
       // Only the commit waits, so that the waits for several topics overlap with each other and with the work.
-      const notice = transaction && this.topics?.add(topic);
+      const notice = transaction && this.parts.topics?.add(topic);
       if (notice !== undefined) void transaction?.keepOpen(notice);
     };
     return { transaction, add, keepOrder };
@@ -120,12 +122,12 @@ export class JoinedSends implements ManagedScope {
 
   private rowsOf(messages: readonly JoinedMessage[]): OutboxMessage[] {
     // A direct batch arrives in one queue, in order. With `fifoShardingKey`, however, a key would change the type of its messages.
-    const needsKey = messages.length > 1 && this.connection.options.producer?.fifoShardingKey !== true;
+    const needsKey = messages.length > 1 && this.parts.connection.options.producer?.fifoShardingKey !== true;
     const batchKey = needsKey ? BATCH_KEY_PREFIX + randomUUID() : undefined;
     return messages.map(({ message, options, repeatableId }) => {
       this.check(options);
       const { messageId, shardingKey } = options;
-      const row = this.rowOf(message, shardingKey ?? batchKey, this.destinations.joined, repeatableId);
+      const row = this.rowOf(message, shardingKey ?? batchKey, this.parts.destinations.joined, repeatableId);
       return messageId === undefined ? row : { ...row, attributes: { ...row.attributes, messageId } };
     });
   }

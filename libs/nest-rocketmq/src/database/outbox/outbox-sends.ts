@@ -50,8 +50,7 @@ export class OutboxSends {
       isShared,
       logger,
     }));
-    const sends = (this.joined = new JoinedSends(connection, destinations, transactions, outbox));
-    sends.topics = topics;
+    const sends = (this.joined = new JoinedSends({ connection, destinations, transactions, outbox, topics }));
     if (parts.relay === false) this.missingRelay = new MissingRelay(() => withRows((rows) => rows.backlog(destinations.scope)), logger);
     connection.sendOrder = this.ordered = new OrderedSends({
       destinations,
@@ -72,11 +71,12 @@ export class OutboxSends {
 
   /** Returns the scope for the sends in a transaction that the application has opened with its library alone. */
   following(followed: ApplicationTransaction, append: Append): SendScope {
-    const onCommitted = () => {
+    const onClose = (isCommitted: boolean) => {
+      if (!isCommitted) return;
       this.parts.store.onCommit?.();
       this.missingRelay?.noteCommit();
     };
-    const scope = this.joined.following(followed, (...call) => ((followed.onCommitted = onCommitted), append(...call)));
+    const scope = this.joined.following(followed, (...call) => (followed.onClose(onClose), append(...call)));
     return { ...scope, join: (sender, joined, alone) => scope.join(sender, (store) => asSend(() => joined(store)), alone) };
   }
 

@@ -54,7 +54,7 @@ const { ConfigurableModuleClass } = new ConfigurableModuleBuilder<RocketMQOutbox
         provide: RocketMQOutbox,
         inject: [connectionToken(connection), OPTIONS, OutboxRelayLifecycle],
         useFactory: (to: RocketMQConnection, { store }: RocketMQOutboxModuleOptions, { destinations }: OutboxRelayLifecycle) =>
-          Object.assign(new RocketMQOutbox(to, store), { destinations }),
+          new RocketMQOutbox(to, store, undefined, { destinations }),
       },
       {
         provide: OutboxRelayLifecycle,

@@ -26,25 +26,31 @@ export type OutboxOptions = Pick<
   'keys' | 'tag' | 'properties' | 'flag' | 'shardingKey' | 'codec' | 'delayLevel' | 'delayMs' | 'deliverAt' | 'priority' | 'cause' | 'part'
 >;
 
+type Store<Tx> = OutboxStore<Tx> | Pick<OutboxStore<Tx>, 'append'>;
+type KeepOpen<Tx> = (transaction: Tx, write: Promise<readonly string[]>) => Promise<readonly string[]>;
+
+interface Parts<Tx> {
+  readonly destinations: Destinations;
+  /** Finds the transaction that a client belongs to. */
+  readonly transactionOf?: (client: unknown) => unknown;
+  readonly refuseOrdinary?: (client: Tx) => Error | undefined;
+  readonly topics?: OrderedTopics;
+}
+
 /** Sends messages through a database table: a message is sent if, and only if, the transaction that adds it commits. */
 export class RocketMQOutbox<Tx> {
-  /** @internal */
-  destinations: Destinations;
-  /** Finds the transaction that a client belongs to. @internal */
-  transactionOf = (client: unknown): unknown => client;
-  /** @internal */
-  refuseOrdinary: ((client: Tx) => Error | undefined) | undefined;
-  /** Undefined with a custom store. @internal */
-  topics: OrderedTopics | undefined;
   private readonly rowOf: ReturnType<typeof rowMaker>;
 
+  constructor(connection: RocketMQConnection, store: Store<Tx>, keepOpen?: KeepOpen<Tx>);
+  /** @internal */
+  constructor(connection: RocketMQConnection, store: Store<Tx>, keepOpen: KeepOpen<Tx> | undefined, parts: Parts<Tx>);
   constructor(
     private readonly connection: RocketMQConnection,
-    private readonly store: OutboxStore<Tx> | Pick<OutboxStore<Tx>, 'append'>,
-    private readonly keepOpen = (_transaction: Tx, write: Promise<readonly string[]>) => write,
+    private readonly store: Store<Tx>,
+    private readonly keepOpen: KeepOpen<Tx> = (_transaction, write) => write,
+    private readonly parts: Parts<Tx> = { destinations: new Destinations(connection) },
   ) {
     if (new.target === RocketMQOutbox) warnIfUnconnected(connection, 'RocketMQOutbox', 'RocketMQDatabaseModule');
-    this.destinations = new Destinations(connection);
     this.rowOf = rowMaker(connection);
   }
 
@@ -89,7 +95,7 @@ export class RocketMQOutbox<Tx> {
       throw new InvalidInput('limit', `limit is ${limit}, but must be a whole number from 1 to ${PAGE_MAX}`);
     if (after !== undefined && !/^-?\d{1,16}$/.test(after))
       throw new InvalidInput('after', 'the `after` option must be the `next` value from the previous page');
-    return this.withRows((rows) => rows.listFailed(this.destinations.scope, limit, after === undefined ? undefined : Number(after)));
+    return this.withRows((rows) => rows.listFailed(this.parts.destinations.scope, limit, after === undefined ? undefined : Number(after)));
   }
 
   /**
@@ -112,14 +118,14 @@ export class RocketMQOutbox<Tx> {
 
   /** RocketMQConsoleModule looks for this member. It is undefined with a custom store. @internal */
   get repairs(): OutboxRepairs | undefined {
-    return WITH_ROWS in this.store ? new OutboxRepairs(this.connection, this.destinations, this.withRows) : undefined;
+    return WITH_ROWS in this.store ? new OutboxRepairs(this.connection, this.parts.destinations, this.withRows) : undefined;
   }
 
   private async resolve(ids: readonly string[], action: 'retry' | 'discard'): Promise<number> {
     const given: unknown = ids;
     if (!Array.isArray(given) || !ids.every((id) => UUID.test(id)))
       throw new InvalidInput('ids', 'ids must be an array of UUIDs returned by outbox.add or outbox.listFailed');
-    return this.withRows((rows) => rows.resolve(this.destinations.scope, ids, action));
+    return this.withRows((rows) => rows.resolve(this.parts.destinations.scope, ids, action));
   }
 
   private get withRows(): WithRows {
@@ -132,7 +138,7 @@ export class RocketMQOutbox<Tx> {
 
   /** The transaction reports this error too, so a call that nobody awaits must not end the process. */
   private refusalOf(client: Tx): Promise<never> | undefined {
-    const error = this.refuseOrdinary?.(client);
+    const error = this.parts.refuseOrdinary?.(client);
     return error && withExcusedRejection(Promise.reject(error), () => true, isProxy(this.connection));
   }
 
@@ -154,10 +160,10 @@ export class RocketMQOutbox<Tx> {
 
   private async message(transaction: Tx, draft: Draft): Promise<OutboxMessage> {
     assertGeneratedId(draft.options, 'an outbox message');
-    const repeatableId = repeatableIdOf(draft, this.transactionOf(transaction));
-    const destinations = repeatableId === undefined ? this.destinations.own : this.destinations.repeatable;
+    const { transactionOf, destinations } = this.parts;
+    const repeatableId = repeatableIdOf(draft, transactionOf === undefined ? transaction : transactionOf(transaction));
     const message = await outgoingMessage(draft, this.connection);
-    if (hasOrder(draft.options)) await this.topics?.add(message.topic);
-    return this.rowOf(message, draft.options.shardingKey, destinations, repeatableId);
+    if (hasOrder(draft.options)) await this.parts.topics?.add(message.topic);
+    return this.rowOf(message, draft.options.shardingKey, destinations[repeatableId === undefined ? 'own' : 'repeatable'], repeatableId);
   }
 }

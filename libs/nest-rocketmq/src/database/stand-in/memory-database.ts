@@ -41,7 +41,7 @@ export class MemoryDatabase extends BufferedUnitOfWork<Level> implements UnitOfW
     super(new DatabaseScope());
     const { clock } = connection;
     this.clock = clock;
-    this.sends = new JoinedSends(connection, new Destinations(connection), this, this);
+    this.sends = new JoinedSends({ connection, destinations: new Destinations(connection), transactions: this, outbox: this });
     this.keys = new MemoryIdempotencyStore({ clock });
   }
 

@@ -36,7 +36,6 @@ export class ApplicationTransaction extends OpenTransaction implements FollowedT
   /** Whether its code has opened a cursor or a stream. Later statements wait until that has been read to its end. */
   hasStream = false;
   beforeCommit: (() => Promise<unknown>) | undefined;
-  onCommitted: (() => void) | undefined;
   private scope: SendScope | undefined;
   /** The fate of each hook. */
   private readonly fates: { isUndone: boolean }[] = [];
@@ -129,7 +128,6 @@ export class ApplicationTransaction extends OpenTransaction implements FollowedT
     state.isClosed = true;
     if (isCommitted && !state.hasFailed) state.phase = 'committed';
     else if (!state.hasFailed) state.fail(this.conflict ?? new TransactionEndedError('the database library has ended it'), false);
-    if (!state.hasFailed) this.onCommitted?.();
     this.notifyClosed();
     this.runHooks();
   }

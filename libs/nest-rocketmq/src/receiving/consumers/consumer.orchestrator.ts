@@ -30,8 +30,8 @@ export class ConsumerOrchestrator {
 
   constructor(private readonly connection: RocketMQConnection) {
     const { options, clock, name, status, repeatedLog } = connection;
-    connection.problems.ofGroups = () => this.groups.flatMap(problemsOfGroup);
-    connection.sendWarnings.listeners = () => this.endpoints.map(({ settings }) => settings);
+    const listeners = () => this.endpoints.map(({ settings }) => settings);
+    connection.consumers.push({ listeners, problems: () => this.groups.flatMap(problemsOfGroup) });
     this.startup = new Startup({
       mode: options.startup ?? 'retry',
       timeoutMs: options.startupTimeoutMs ?? STARTUP_TIMEOUT_MS,

@@ -3,7 +3,7 @@
 import { inspect } from 'node:util';
 import { young } from 'rocketmq-core/internal/base';
 import { DecodeError, HandlerTimeoutError } from '../../common/errors.js';
-import type { CallRecord } from '../../listener/call-state.js';
+import type { CallRecord } from '../../listener/call-record.js';
 import { withForeignRefusals } from '../../listener/foreign-refusal.js';
 import type { DeliveryEnd } from '../../listener/outcome-table.js';
 import { Ack, exceptionOf, isOutcome, isRefusal, isThrownRefusal, outcomeIn, withOutcomes, type Outcome } from '../../listener/outcome.js';

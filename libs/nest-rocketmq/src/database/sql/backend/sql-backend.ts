@@ -121,11 +121,11 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
 
   private createOutbox(): RocketMQOutbox<unknown> {
     const { transactions } = this;
-    const outbox = new RocketMQOutbox(this.connection, this.tables.outbox, (client, write) => transactions.keepOpen(client, write));
-    outbox.destinations = this.destinations;
-    outbox.topics = this.sends.topics;
-    outbox.refuseOrdinary = (client) => transactions.refuseOrdinary(client);
-    outbox.transactionOf = (client) => (transactions.owner.joins || client === transactions.current ? transactions.managed : undefined);
-    return outbox;
+    return new RocketMQOutbox(this.connection, this.tables.outbox, (client, write) => transactions.keepOpen(client, write), {
+      destinations: this.destinations,
+      topics: this.sends.topics,
+      refuseOrdinary: (client) => transactions.refuseOrdinary(client),
+      transactionOf: (client) => (transactions.owner.joins || client === transactions.current ? transactions.managed : undefined),
+    });
   }
 }
