@@ -37,6 +37,22 @@ function transactionsContract(start: StartStage): void {
     expect(await ended.catch((error: unknown) => error)).toBe(end === 'rollback' ? refusal : undefined);
     expect([events, await published()]).toEqual([expectedEvents, expectedMessages]);
   });
+
+  it('runs a hook that is added after a rollback at once, and logs its error', async () => {
+    const { database, warnings } = await start();
+    const rolledBack = Promise.withResolvers<void>();
+    const seen: boolean[] = [];
+    const hook = (isCommitted: boolean) => (seen.push(isCommitted), Promise.reject(new Error('the lock is gone')));
+    let added: Promise<void> | undefined;
+    const ended = database.transaction(() => {
+      added = rolledBack.promise.then(() => database.afterCompletion(hook));
+      return Promise.reject(refusal);
+    });
+    await expect(ended).rejects.toBe(refusal);
+    rolledBack.resolve();
+    await expect(added).resolves.toBeUndefined();
+    expect([seen, warnings]).toEqual([[false], [expect.stringMatching(/afterCompletion hook failed.*the lock is gone/)]]);
+  });
 }
 
 function decisionsContract(start: StartStage): void {
