@@ -56,8 +56,10 @@ function checkStatus(result: unknown): void {
 }
 
 /**
- * Sends the messages of an outbox table, oldest first. Only the relay with the lease sends; those of other processes wait for it. A message is
- * deleted after the broker has confirmed it, so a crash in between sends it twice.
+ * Sends the messages of an outbox table, oldest first. Only the relay with the lease sends; those of other processes wait for it. A commit in this process
+ * wakes the loop, and polling finds the rows of other processes. Each batch reads the rows that are due, sends them in the order of each key, and deletes
+ * those that the broker has confirmed, so a crash in between sends a message twice. A row that could not be sent stays in the table, and holds back the
+ * later rows of its key until it is sent or marked as failed.
  */
 export class OutboxRelay {
   private readonly loop: Loop;

@@ -19,8 +19,10 @@ export interface ApplicationConnection {
 }
 
 /**
- * A transaction that the application has opened with its library alone. Its sends write their rows into that very transaction, so the database
- * decides what a rollback undoes. Its hooks wait here, and so this class follows its savepoints.
+ * A transaction that the application has opened with its library alone. The adapter that watches the library creates this object, which stays idle until a
+ * send or a hook asks for `sends`. Sends write their rows into that very transaction, so the database decides what a rollback undoes. Hooks wait here, and
+ * so this class follows the savepoints. The adapter calls `commit` just before the library commits, to wait for running sends and to put their rows in
+ * order, and reports the result to `end`.
  */
 export class ApplicationTransaction extends OpenTransaction implements FollowedTransaction {
   /** The library's transaction object. */

@@ -1,7 +1,12 @@
 import { runEndHooks, type EndHook, type HookParts } from './end-hooks.js';
 import { TransactionProgress, type Phase } from './transaction-progress.js';
 
-/** The life cycle of a transaction in any database, whoever has opened it. Its sends and hooks need to know nothing else. */
+/**
+ * The life cycle of a transaction in any database, whoever has opened it. While it is open, sends and hooks join it, and `keepOpen` makes the commit wait
+ * for writes that nobody awaits. A subclass talks to the database, and moves `state` through `committing` to `committed`, or to `failed`. It then calls
+ * `notifyClosed`, which releases the work that `route` has held back during the commit, and `runHooks`. Later work runs alone after a commit, but is
+ * refused after a rollback, so that it cannot commit without the rest.
+ */
 export abstract class OpenTransaction {
   readonly state = new TransactionProgress();
   /** Resolves when the application's hooks have run. Undefined until the transaction has ended, and if there are no hooks. */

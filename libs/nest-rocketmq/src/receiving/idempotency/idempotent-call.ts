@@ -77,7 +77,12 @@ export interface KeyAudit {
   readonly entryOf: (message: ReceivedMessage) => IdempotencyEntry | undefined | PromiseLike<IdempotencyEntry | undefined>;
 }
 
-/** Runs the calls of one idempotent listener through its store. */
+/**
+ * Runs the calls of one idempotent listener through its store. `run` derives a key from the message, and asks the store to claim it around the handler. A
+ * database writes the key in the handler's transaction, so that both commit or neither does. Other stores, and `transaction: false`, lease the key first
+ * and record it afterwards. If the key is already done, the handler is skipped and a request gets its stored reply. If another call has leased it, the
+ * message is delivered again later. The victim of a deadlock or of a serialization failure runs again with a new `CallState`.
+ */
 export class IdempotentCall {
   readonly replyBytesMax: number;
   private readonly outageTimeoutMs: number;

@@ -1,5 +1,7 @@
-// Writes to the record of a call which stage it has reached, and what each interceptor has produced before the next one can change it. Nest has no
-// public way to observe either, so this wraps the objects that run its guards, interceptors and pipes. Other calls pass through unchanged.
+// Interceptors and filters can replace any result or error, so the value that leaves Nest's pipeline does not show how a call has ended. Recorders
+// therefore write what happens inside it to the `CallRecord`, from which `call-result.ts` decides afterwards. This one notes the stage that a call has
+// reached, and what each interceptor has produced. It adds `method-recorder.ts` as the innermost interceptor, and `filter-results.ts` watches the filters.
+// Nest has no public way to observe its stages, so this wraps the objects that run them. Other calls pass through unchanged.
 import type { CallHandler, ExecutionContext, NestInterceptor } from '@nestjs/common';
 import type { ExternalContextCreator } from '@nestjs/core';
 import { GuardsConsumer } from '@nestjs/core/guards/guards-consumer.js';

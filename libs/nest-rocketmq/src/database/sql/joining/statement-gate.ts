@@ -27,8 +27,10 @@ const stalled = (waitMs: number) =>
 const ignore = () => undefined;
 
 /**
- * Every statement of a transaction passes through its gate, one at a time. No statement therefore waits inside the driver while its predecessor ends
- * the transaction, after which MySQL would commit it alone. The gate decides when a statement runs, and its executor decides what is sent for it.
+ * Every statement of a transaction passes through its gate, one at a time. No statement therefore waits inside the driver while its predecessor ends the
+ * transaction, after which MySQL would commit it alone. The gate classifies a statement and finds its inner transaction (`accessOf`), and keeps it behind
+ * the earlier ones of its participant (`inOrder`). The statement then waits until the connection is free and no inner transaction holds it back
+ * (`inTurn`). The gate only decides when a statement runs, and its executor decides what is sent for it.
  */
 export class StatementGate {
   readonly executor: StatementExecutor;
