@@ -114,12 +114,8 @@ function followedRequests(root: Client, dialect: DatabaseDialect, watch: Transac
   return async ({ id }, request, send) => {
     const followed = watch.current;
     // The calling code may also hold the client of another transaction.
-    if (
-      followed === undefined ||
-      !hasMethods(followed.client, '_createPrismaPromise') ||
-      (await handleOf(followed.client as Client))?.id !== id
-    )
-      return send();
+    const client = followed?.client as Client;
+    if (followed === undefined || !hasMethods(client, '_createPrismaPromise') || (await handleOf(client))?.id !== id) return send();
     if (dialect === 'mysql' && !deadlocks.has(followed)) deadlocks.set(followed, new DeadlockWatch(followed));
     const watched = () => deadlocks.get(followed)?.run(send) ?? send();
     return runStatement(followed, dialect, request.action.endsWith('Raw') ? statementOf(root, request)[0] : '', watched);

@@ -196,12 +196,7 @@ export interface OutboxSql extends TableSql {
   /** Directly before COMMIT: locks the sorted keys, and then inserts the rows. */
   lockAndInsert(query: Query, keys: readonly string[], rows: readonly OutboxRow[]): Promise<void>;
   /** The last step before COMMIT: locks the sorted keys, and moves those of the marked rows that still exist behind all other rows. */
-  moveToEnd(
-    query: Query,
-    keys: readonly string[],
-    marks: readonly string[],
-    sequencesById: Readonly<Record<string, number>>,
-  ): Promise<void>;
+  moveToEnd(query: Query, keys: readonly string[], marks: readonly string[], sequences: Readonly<Record<string, number>>): Promise<void>;
   /**
    * Runs the work under the lock of the relay, which ends with the transaction.
    * @param work must begin with a read on the query that it is given. That read may carry the request for the lock, and rejects if it is refused

@@ -92,16 +92,8 @@ export class StatementGate {
     const [frame, statement] = [scope.getStore(), parseStatement(server.dialect, text)];
     const { kind, head } = statement;
     const enclosing = member.inner ?? ownerAt(frame?.inner, member.isRoot || !isApplication);
-    return {
-      kind,
-      head,
-      text,
-      values: Array.isArray(values) ? values : [],
-      isPlainRead: isPlainRead(statement, text),
-      member,
-      frame,
-      enclosing,
-    };
+    const given = Array.isArray(values) ? values : [];
+    return { kind, head, text, values: given, isPlainRead: isPlainRead(statement, text), member, frame, enclosing };
   }
 
   /** A BEGIN counts from its submission, because a parallel transaction may start while that BEGIN is queued. */

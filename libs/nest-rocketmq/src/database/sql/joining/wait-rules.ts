@@ -9,12 +9,8 @@ const runsInside = (holder: InnerTransaction, { enclosing, frame }: Access) => e
 /** False when the holder's own code may have submitted the statement, and be waiting for it. */
 function isParallel(holder: InnerTransaction, { enclosing, frame }: Access): boolean {
   if (holder.kind !== 'manual' || !isInside(frame?.inner, holder.parent)) return true;
-  return (
-    enclosing !== undefined &&
-    enclosing.startedAt === undefined &&
-    !isInside(holder, enclosing) &&
-    enclosing.begunAt < (holder.startedAt ?? 0)
-  );
+  if (enclosing === undefined || enclosing.startedAt !== undefined) return false;
+  return !isInside(holder, enclosing) && enclosing.begunAt < (holder.startedAt ?? 0);
 }
 
 /** After a failed statement, PostgreSQL would refuse the statements of other connections too. */
