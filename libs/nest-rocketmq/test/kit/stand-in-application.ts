@@ -1,8 +1,7 @@
-import { Logger, Module, type Provider } from '@nestjs/common';
+import { Logger, Module, type INestApplicationContext, type Provider } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { MemoryIdempotencyStore, type DeliveryObserver, type DeliveryReport, type IdempotencyStore } from '../../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from '../../testing/index.js';
-import type { BatchScene } from '../receiving/idempotent-batches.suite.js';
 
 export function standInApplication(testing: RocketMQTesting, providers: Provider[] = [], observers: DeliveryObserver[] = []) {
   @Module({ imports: [RocketMQTestingModule.forRoot({ testing, standInDatabase: true, options: { observers } })], providers })
@@ -12,7 +11,7 @@ export function standInApplication(testing: RocketMQTesting, providers: Provider
 
 /** Starts one application for a `describe` block. @returns a function that makes a scene whose effects are kept in an array */
 export function useMemoryScenes() {
-  let running: Pick<BatchScene, 'app' | 'testing'>;
+  let running: { app: INestApplicationContext; testing: RocketMQTesting };
   let [count, reports] = [0, [] as DeliveryReport[]];
   beforeAll(async () => {
     Logger.overrideLogger(false);
