@@ -35,7 +35,13 @@ export async function startLoad(folder, nameServer) {
 /** Starts the same load with the client of a built clone. @param options further options of the client */
 export function startOurLoad(nameServer, options = {}, clone = root) {
   return commanded(
-    launch('our load', process.execPath, [...V8_FLAGS, join(clone, 'bench/client-load.mjs'), nameServer, JSON.stringify(options)]),
+    launch('our load', process.execPath, [
+      ...V8_FLAGS,
+      join(import.meta.dirname, 'client-load.mjs'),
+      nameServer,
+      clone,
+      JSON.stringify(options),
+    ]),
   );
 }
 

@@ -1,4 +1,4 @@
-// The results of run.mjs as tables: our servers beside Apache's, and our client beside Java's.
+// The results of servers/run.mjs as tables: our servers beside Apache's, and our client beside Java's.
 import { contestants, titles } from './contestants.mjs';
 import { figureCell, highest, medianOf, NO_SLOWER, perItem, rate, ratioCell, serverTable } from './figures.mjs';
 import { methodText } from './method.mjs';

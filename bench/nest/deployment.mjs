@@ -2,7 +2,6 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { optionsForBuild } from '../kit/build-options.mjs';
 import { argsOf } from '../kit/contestants.mjs';
 import { cpuSeconds, watchMemory } from '../kit/processes.mjs';
 import { startApplication } from './children.mjs';
@@ -38,7 +37,7 @@ export async function deploy(name, stack, cleanUps, execArgv) {
     name,
     address,
     listener: stack.listener,
-    ...(stack.clone && { library: copyLibraries(stack.clone, cleanUps), buildOptions: { ...optionsForBuild(stack.clone), client } }),
+    ...(stack.clone && { library: copyLibraries(stack.clone, cleanUps), buildOptions: { client } }),
   };
   const consumer = await startApplication(stack.program, { ...settings, role: 'consumer' }, cleanUps, execArgv);
   const producer = await startApplication(stack.program, { ...settings, role: 'producer' }, cleanUps, execArgv);

@@ -7,7 +7,7 @@ import { argsOf } from '../kit/contestants.mjs';
 import { figureCell, medianOf, NO_SLOWER, perItem, rate, ratioCell, sumCell, sumOf } from '../kit/figures.mjs';
 import { inRotation, methodFlags, methodOf, methodText, V8_FLAGS, warmUpAll } from '../kit/method.mjs';
 import { machine, table } from '../kit/report.mjs';
-import { save } from '../results.mjs';
+import { save } from '../results/save.mjs';
 import { install } from './children.mjs';
 import { chosenNames, deploy, measured } from './deployment.mjs';
 import { otherRequestBuild, requestStacks } from './servers.mjs';

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { argsOf } from '../kit/contestants.mjs';
 import { inRotation, methodFlags, methodOf, methodText, V8_FLAGS, warmUpAll } from '../kit/method.mjs';
-import { save } from '../results.mjs';
+import { save } from '../results/save.mjs';
 import { install } from './children.mjs';
 import { chosenNames, deploy, measured } from './deployment.mjs';
 import { report } from './report.mjs';

@@ -10,7 +10,7 @@ import { usual } from '../kit/contestants.mjs';
 import { Wire } from '../growth/wire.mjs';
 import { startLoad } from '../kit/load.mjs';
 import { cpuSeconds, freePorts, warmUp } from '../kit/processes.mjs';
-import { save } from '../results.mjs';
+import { save } from '../results/save.mjs';
 import { report } from './report.mjs';
 import { modes, portCount, startSet } from './sets.mjs';
 

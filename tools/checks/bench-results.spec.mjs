@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { rate, serverTable } from '../../bench/kit/figures.mjs';
 import { ranged } from '../../bench/kit/report.mjs';
-import { commandOf, save } from '../../bench/results.mjs';
-import { workloadReport } from '../../bench/workloads.mjs';
+import { commandOf, save } from '../../bench/results/save.mjs';
+import { workloadReport } from '../../bench/servers/workloads.mjs';
 
 describe('saving a benchmark', () => {
   let folder;
@@ -31,8 +31,8 @@ describe('saving a benchmark', () => {
 
   it('records the options of a command, except those that name a folder or a section', () => {
     const args = ['--save', '--other', '/some/clone', '--only', 'ours', '--data=/some/disk', '--node-args=--a --b', '--save', 'servers'];
-    expect(commandOf({ execArgv: ['--expose-gc'], argv: ['node', resolve('bench/run.mjs'), ...args] })).toBe(
-      "node --expose-gc bench/run.mjs --only ours '--node-args=--a --b'",
+    expect(commandOf({ execArgv: ['--expose-gc'], argv: ['node', resolve('bench/servers/run.mjs'), ...args] })).toBe(
+      "node --expose-gc bench/servers/run.mjs --only ours '--node-args=--a --b'",
     );
   });
 

@@ -2,7 +2,6 @@
 import 'reflect-metadata';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { optionsForBuild } from '../../kit/build-options.mjs';
 import { decorate } from '../load.mjs';
 import { BATCH_SIZE, listenersAfter } from './workload.mjs';
 
@@ -30,7 +29,7 @@ export async function start({ clone, namesrvAddr, firstTopic, isBatch }, { adapt
     return Listener;
   });
   const imports = [
-    nest.RocketMQModule.forRoot({ ...optionsForBuild(clone), namesrvAddr }),
+    nest.RocketMQModule.forRoot({ namesrvAddr }),
     nest.RocketMQDatabaseModule.forRoot({ adapter: adapterOf(nest), createTables: true }),
   ];
   const app = await NestFactory.createApplicationContext({ module: class App {}, imports, providers }, { logger: ['error', 'warn'] });

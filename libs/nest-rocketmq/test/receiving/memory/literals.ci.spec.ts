@@ -1,5 +1,5 @@
 // V8 allocates a literal in the old generation once it has found most of its objects alive, and the memory of a consumer then doubles. A place that
-// this test names must become a class, or be wrapped in `young`. bench/slow-calls.mjs measures the memory itself.
+// this test names must become a class, or be wrapped in `young`. bench/listeners/slow-calls.mjs measures the memory itself.
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';

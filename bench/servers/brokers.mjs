@@ -1,16 +1,16 @@
 // How many more sends the two brokers of `brokerProcesses=2` take than a single one.
 // The goal for the sends is a ratio of 1.4 on two cores.
-// Usage: node bench/brokers.mjs [--messages 300000] [--rounds 3] [--save]
+// Usage: node bench/servers/brokers.mjs [--messages 300000] [--rounds 3] [--save]
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
-import { choosePorts, requireBuilds, startServer, usual, writeConf } from './kit/contestants.mjs';
-import { preparedSends } from './kit/light-load.mjs';
-import { cpuSeconds, printed, residentMib, withChildren } from './kit/processes.mjs';
-import { fixed, hardware, ranged, table, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { choosePorts, requireBuilds, startServer, usual, writeConf } from '../kit/contestants.mjs';
+import { preparedSends } from '../kit/light-load.mjs';
+import { cpuSeconds, printed, residentMib, withChildren } from '../kit/processes.mjs';
+import { fixed, hardware, ranged, table, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const LOAD = { topic: 'bench', size: 256, window: 256 };
 const WARM_UP_ROUNDS = 2;

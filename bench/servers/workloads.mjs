@@ -1,15 +1,15 @@
 // The rows of `run.mjs --workloads`. They are the paths of a broker that plain sends and backlogs do not reach.
 import assert from 'node:assert/strict';
-import { titles } from './kit/contestants.mjs';
-import { medianOf, NO_SLOWER, perItem, rate, serverTable } from './kit/figures.mjs';
-import { methodText } from './kit/method.mjs';
-import { NOT_SAVED } from './results/tables.mjs';
+import { titles } from '../kit/contestants.mjs';
+import { medianOf, NO_SLOWER, perItem, rate, serverTable } from '../kit/figures.mjs';
+import { methodText } from '../kit/method.mjs';
+import { NOT_SAVED } from '../results/tables.mjs';
 
 /** With these levels, a broker reaches within seconds the state of an outage that has lasted for hours. */
 export const workloadSettings = { messageDelayLevel: ['1s', ...Array(17).fill('10s')].join(' ') };
 
 /**
- * A workload with a `size` only sends. The others are in java/Workloads.java under the same name. `count` is the work of one turn. `least` is
+ * A workload with a `size` only sends. The others are in ../java/Workloads.java under the same name. `count` is the work of one turn. `least` is
  * the goal for the ratio of the rate to Apache's. A workload with `mostCpu` has a fixed rate, and that is the goal for its CPU time. The large bodies come
  * last, because the disk is still writing them afterwards. A workload that `isInChart` is only printed, because `npm run bench` saves its figures.
  */

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { optionsForBuild } from './kit/build-options.mjs';
 
 const { clone, name, namesrvAddr, databaseUrl, slowCalls, path } = JSON.parse(process.argv[2]);
 const { options, isOrderly, store, isIntercepted, isController } = path;
@@ -33,7 +32,7 @@ function report() {
   process.send({ cpuUs: user + system, peakMib: /VmHWM:\s+(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))[1] / 1024 });
 }
 
-const imports = [nest.RocketMQModule.forRoot({ ...optionsForBuild(clone), namesrvAddr })];
+const imports = [nest.RocketMQModule.forRoot({ namesrvAddr })];
 const decorators = [(isOrderly ? nest.OrderlyListener : nest.RocketMQListener)({ topic: name, group: name, concurrency: 256, ...options })];
 if (isIntercepted) {
   const logging = { intercept: (execution, next) => next.handle().pipe(tap(() => execution.getHandler())) };

@@ -1,4 +1,4 @@
-// Compares our servers with Apache's under the same Java load, and our client with Java's: see README.md.
+// Compares our servers with Apache's under the same Java load, and our client with Java's: see ../README.md.
 // Usage: npm run bench -- [--only apache,ours,embedded] [--other <built clone>|last] [--quick] [--rounds n] [--warm-up turns] [--seconds n] [--save name] …
 //        `--workloads all`, or a list such as `--workloads retries,timers`, runs the rows of workloads.mjs instead.
 import assert from 'node:assert/strict';
@@ -7,14 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { argsOf, choosePorts, contestants, requireBuilds, usual } from './kit/contestants.mjs';
-import { buildLastRelease } from '../tools/capture-release/build-last-release.mjs';
-import { startLoad, startOurLoad } from './kit/load.mjs';
-import { announce, inRotation, methodFlags, methodOf, serverOptions, V8_FLAGS, warmUpAll } from './kit/method.mjs';
-import { cpuSeconds, cpuSecondsWithoutCompilers, residentMib, watchMemory } from './kit/processes.mjs';
-import { machine } from './kit/report.mjs';
-import { save } from './results.mjs';
-import { report } from './kit/run-report.mjs';
+import { argsOf, choosePorts, contestants, requireBuilds, usual } from '../kit/contestants.mjs';
+import { buildLastRelease } from '../../tools/capture-release/build-last-release.mjs';
+import { startLoad, startOurLoad } from '../kit/load.mjs';
+import { announce, inRotation, methodFlags, methodOf, serverOptions, V8_FLAGS, warmUpAll } from '../kit/method.mjs';
+import { cpuSeconds, cpuSecondsWithoutCompilers, residentMib, watchMemory } from '../kit/processes.mjs';
+import { machine } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
+import { report } from '../kit/run-report.mjs';
 import { workloadReport, workloads, workloadSettings } from './workloads.mjs';
 
 const { values: flags } = parseArgs({
@@ -138,7 +138,7 @@ async function compareClients(server) {
   const pairs = [pairOf('java', server, java), await ourClient('node')];
   if (flags.other !== undefined) pairs.push(await ourClient('other', {}, options.other));
   await compare('clientSends', [...pairs, await ourClient('traced', { enableMsgTrace: true })], { rounds: method.fewRounds, turn: send });
-  // This backlog compares the clients. reads.mjs compares the brokers.
+  // This backlog compares the clients. ../reads/run.mjs compares the brokers.
   await measured(pairs[0], ['fill', 'backlog', senders, backlog, size]);
   await compare('drains', pairs, { rounds: method.fewRounds, turn: drain });
 }

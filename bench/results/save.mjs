@@ -1,13 +1,14 @@
 // Keeps the newest report of each measurement in results.md, and makes the summary and the chart from them.
-// Usage: node bench/results.mjs      makes summary and chart again, for example after a merge
+// Usage: node bench/results/save.mjs      makes summary and chart again, for example after a merge
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { formatted } from '../tools/checks/formatted.mjs';
-import { chartOf } from './results/chart.mjs';
-import { summaryOf, summaryTable } from './results/summary.mjs';
-import { withoutWorkingNotes } from './results/tables.mjs';
+import { formatted } from '../../tools/checks/formatted.mjs';
+import { chartOf } from './chart.mjs';
+import { summaryOf, summaryTable } from './summary.mjs';
+import { withoutWorkingNotes } from './tables.mjs';
 
-const root = join(import.meta.dirname, '..');
+const root = join(import.meta.dirname, '../..');
+const bench = join(root, 'bench');
 const SUMMARY = /(?<=<!-- summary -->)[^]*(?=<!-- end of summary -->)/;
 
 /** The sections by the names that `--save` takes. Any other name is its own heading. */
@@ -58,11 +59,11 @@ export function commandOf({ execArgv, argv: [, script, ...args] }) {
 }
 
 /** `report` is Markdown with a heading of the first level. Its text begins with the hardware, which follows the version and the command. */
-export function save(name, report, folder = import.meta.dirname) {
+export function save(name, report, folder = bench) {
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const body = withoutWorkingNotes(report.slice(report.indexOf('\n'))).replaceAll(/^## /gm, '### ');
   const origin = `Version ${version}, ${new Date().toISOString().slice(0, 10)}, \`${commandOf(process)}\`.`;
   rewrite(folder, [[headings.get(name) ?? name, `${origin} ${body.trim()}`]]);
 }
 
-if (process.argv[1] === import.meta.filename) rewrite(import.meta.dirname, []);
+if (process.argv[1] === import.meta.filename) rewrite(bench, []);

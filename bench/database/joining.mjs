@@ -1,5 +1,5 @@
 // What ordinary TypeORM code pays for joining the transaction of a listener: savepoints on PostgreSQL, and SERIALIZABLE on MariaDB.
-// Usage: node bench/joining.mjs [--parts saves,levels] [--saves 1000] [--messages 200] [--rounds 3] [--save <name>]
+// Usage: node bench/database/joining.mjs [--parts saves,levels] [--saves 1000] [--messages 200] [--rounds 3] [--save <name>]
 import 'reflect-metadata';
 import * as nest from 'nest-rocketmq';
 import assert from 'node:assert/strict';
@@ -9,12 +9,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { DataSource, EntitySchema } from 'typeorm';
-import { startDatabase } from '../tools/peers/start-database.mjs';
-import { choosePorts, contestants, requireBuilds } from './kit/contestants.mjs';
-import { application, sideBySide } from './kit/database-parts.mjs';
-import { createTopic } from './kit/nest-topic.mjs';
-import { fixed, hardware, median, ranged, table, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { startDatabase } from '../../tools/peers/start-database.mjs';
+import { choosePorts, contestants, requireBuilds } from '../kit/contestants.mjs';
+import { application, sideBySide } from '../kit/database-parts.mjs';
+import { createTopic } from '../kit/nest-topic.mjs';
+import { fixed, hardware, median, ranged, table, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const text = (value) => ({ type: 'string', default: value });
 const { values } = parseArgs({

@@ -1,5 +1,5 @@
 // The commands and the CPU time of a Mongoose listener with one read, two writes and a send, with and without @Idempotent. It needs Linux.
-// Usage: node bench/mongodb.mjs [--messages 300] [--rounds 3] [--save <name>]
+// Usage: node bench/database/mongodb.mjs [--messages 300] [--rounds 3] [--save <name>]
 import 'reflect-metadata';
 import mongoose from 'mongoose';
 import * as nest from 'nest-rocketmq';
@@ -8,12 +8,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { startDatabase } from '../tools/peers/start-database.mjs';
-import { application, sideBySide } from './kit/database-parts.mjs';
-import { createTopic } from './kit/nest-topic.mjs';
-import { cpuSeconds } from './kit/processes.mjs';
-import { hardware, ranged, table } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { startDatabase } from '../../tools/peers/start-database.mjs';
+import { application, sideBySide } from '../kit/database-parts.mjs';
+import { createTopic } from '../kit/nest-topic.mjs';
+import { cpuSeconds } from '../kit/processes.mjs';
+import { hardware, ranged, table } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const { values } = parseArgs({
   options: { messages: { type: 'string', default: '300' }, rounds: { type: 'string', default: '3' }, save: { type: 'string' } },

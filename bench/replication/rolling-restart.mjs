@@ -1,16 +1,16 @@
 // The longest pause of sends while a set of three is restarted one process after the other, as a StatefulSet does it: SIGTERM, start, wait for
 // /readyz. The client has its defaults. Half of the senders use a sharding key. `kill` does the same with SIGKILL, for comparison.
-// Usage: node bench/rolling-restart.mjs [--rounds n] [--senders n] [--only stop,kill] [--save]
+// Usage: node bench/replication/rolling-restart.mjs [--rounds n] [--senders n] [--only stop,kill] [--save]
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { root } from './kit/contestants.mjs';
-import { freePorts, launch } from './kit/processes.mjs';
-import { hardware, median, table, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
-import { labelled } from './kit/labels.mjs';
+import { root } from '../kit/contestants.mjs';
+import { freePorts, launch } from '../kit/processes.mjs';
+import { hardware, median, table, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
+import { labelled } from '../kit/labels.mjs';
 
 const { values: flags } = parseArgs({
   options: {

@@ -1,5 +1,5 @@
 // Sends in the application's own transactions, and sends that stay behind the outbox, beside the ways that they replace. Needs PostgreSQL.
-// Usage: node bench/own-transactions.mjs [--calls 2000] [--rounds 5] [--save <name>]
+// Usage: node bench/database/own-transactions.mjs [--calls 2000] [--rounds 5] [--save <name>]
 import 'reflect-metadata';
 import * as nest from 'nest-rocketmq';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { DataSource } from 'typeorm';
-import { startDatabase } from '../tools/peers/start-database.mjs';
-import { choosePorts, contestants, requireBuilds } from './kit/contestants.mjs';
-import { application, sideBySide } from './kit/database-parts.mjs';
-import { createTopic } from './kit/nest-topic.mjs';
-import { hardware, median, ranged, table, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { startDatabase } from '../../tools/peers/start-database.mjs';
+import { choosePorts, contestants, requireBuilds } from '../kit/contestants.mjs';
+import { application, sideBySide } from '../kit/database-parts.mjs';
+import { createTopic } from '../kit/nest-topic.mjs';
+import { hardware, median, ranged, table, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const text = (value) => ({ type: 'string', default: value });
 const { values } = parseArgs({ options: { calls: text('2000'), rounds: text('5'), save: { type: 'string' } } });

@@ -1,10 +1,9 @@
 // The application of payloads.mjs, which loads Nest and the package from the given clone.
-// Usage: node bench/payloads-app.mjs <name server> <built clone> <topic>; each line "<shape> <KiB> <count>" on stdin starts one turn.
+// Usage: node bench/listeners/payloads-app.mjs <name server> <built clone> <topic>; each line "<shape> <KiB> <count>" on stdin starts one turn.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
-import { optionsForBuild } from './kit/build-options.mjs';
 
 const [namesrvAddr, clone, topic] = process.argv.slice(2);
 const load = (name) => import(pathToFileURL(createRequire(join(clone, 'package.json')).resolve(name)));
@@ -34,7 +33,7 @@ async function cpuMicroseconds(work) {
   return user + system;
 }
 
-const options = { ...optionsForBuild(clone), namesrvAddr, producer: { sendMsgTimeoutMs: 30_000 } };
+const options = { namesrvAddr, producer: { sendMsgTimeoutMs: 30_000 } };
 const imports = [nest.RocketMQModule.forRoot(options)];
 const app = await NestFactory.createApplicationContext({ module: class App {}, imports }, { logger: ['error'] });
 const [template, registry] = [app.get(nest.RocketMQTemplate), app.get(nest.RocketMQListenerRegistry)];

@@ -1,5 +1,5 @@
-// Compares how our broker and a warm Apache broker serve backlogs and an SQL92 filter: see README.md.
-// Usage: node bench/reads.mjs [--other <built clone>] [--peers apache] [--parts backlog,fiftieth,…] [--rounds n] [--warm-up turns]
+// Compares how our broker and a warm Apache broker serve backlogs and an SQL92 filter: see ../README.md.
+// Usage: node bench/reads/run.mjs [--other <built clone>] [--peers apache] [--parts backlog,fiftieth,…] [--rounds n] [--warm-up turns]
 //   [--quick] [--property-checksums] [--save name]
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -8,16 +8,16 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
-import { choosePorts, contestants, requireBuilds, titles } from './kit/contestants.mjs';
-import { NO_SLOWER, p99Of, perItem, rate, serverTable } from './kit/figures.mjs';
-import { labelled } from './kit/labels.mjs';
-import { startLoad, startOurLoad } from './kit/load.mjs';
-import { announce, inRotation, methodFlags, methodOf, methodText, serverOptions, warmUpAll } from './kit/method.mjs';
-import { cpuSecondsWithoutCompilers } from './kit/processes.mjs';
-import { denseLog, mixedLog } from './reads/logs.mjs';
-import { filtering, settings as sqlSettings } from './reads/sql-filter.mjs';
-import { machine, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { choosePorts, contestants, requireBuilds, titles } from '../kit/contestants.mjs';
+import { NO_SLOWER, p99Of, perItem, rate, serverTable } from '../kit/figures.mjs';
+import { labelled } from '../kit/labels.mjs';
+import { startLoad, startOurLoad } from '../kit/load.mjs';
+import { announce, inRotation, methodFlags, methodOf, methodText, serverOptions, warmUpAll } from '../kit/method.mjs';
+import { cpuSecondsWithoutCompilers } from '../kit/processes.mjs';
+import { denseLog, mixedLog } from './logs.mjs';
+import { filtering, settings as sqlSettings } from './sql-filter.mjs';
+import { machine, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const { values: flags } = parseArgs({
   options: {
@@ -109,7 +109,7 @@ const backlog = (title, { log = mixed, topic, tag, least, rounds = method.fewRou
     }
     const drain = () => drainWithJava(server, log, topic, tag);
     return () => {
-      if (isCold) execFileSync('python3', [join(import.meta.dirname, 'reads/evict.py'), `${server.broker}`, join(server.folder, 'store')]);
+      if (isCold) execFileSync('python3', [join(import.meta.dirname, 'evict.py'), `${server.broker}`, join(server.folder, 'store')]);
       return hasSends ? besideSends(server, drain) : drain();
     };
   },

@@ -1,5 +1,5 @@
 // The CPU time, the memory and the longest pause of an audit, beside a plain read of the same topic. The broker and PostgreSQL are other processes.
-// Usage: node --expose-gc bench/audit.mjs [--messages 100000,1000000] [--save <name>]
+// Usage: node --expose-gc bench/database/audit.mjs [--messages 100000,1000000] [--save <name>]
 import * as nest from 'nest-rocketmq';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { getHeapStatistics } from 'node:v8';
 import pg from 'pg';
-import { startDatabase } from '../tools/peers/start-database.mjs';
-import { application } from './kit/database-parts.mjs';
-import { createTopic } from './kit/nest-topic.mjs';
-import { freePorts, launch } from './kit/processes.mjs';
-import { hardware, table } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { startDatabase } from '../../tools/peers/start-database.mjs';
+import { application } from '../kit/database-parts.mjs';
+import { createTopic } from '../kit/nest-topic.mjs';
+import { freePorts, launch } from '../kit/processes.mjs';
+import { hardware, table } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const { values } = parseArgs({ options: { messages: { type: 'string', default: '100000,1000000' }, save: { type: 'string' } } });
 const sizes = values.messages.split(',').map(Number);

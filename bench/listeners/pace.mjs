@@ -1,5 +1,5 @@
 // The pace of Nest listeners whose handlers wait 20 ms, with each kind of order and load balancing, and with a rate limit.
-// Usage: node bench/pace.mjs [--seconds 2] [--rounds 3] [--save <name>]
+// Usage: node bench/listeners/pace.mjs [--seconds 2] [--rounds 3] [--save <name>]
 import 'reflect-metadata';
 import { NestFactory } from '@nestjs/core';
 import { RocketMQListenerRegistry, RocketMQModule, RocketMQTemplate } from 'nest-rocketmq';
@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { choosePorts, contestants, requireBuilds } from './kit/contestants.mjs';
-import { createTopic } from './kit/nest-topic.mjs';
-import { cpuSeconds } from './kit/processes.mjs';
-import { hardware, median, ranged, table, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { choosePorts, contestants, requireBuilds } from '../kit/contestants.mjs';
+import { createTopic } from '../kit/nest-topic.mjs';
+import { cpuSeconds } from '../kit/processes.mjs';
+import { hardware, median, ranged, table, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const [TOPIC, QUEUES, KEYS] = ['pace', 4, 1000];
 const [HANDLER_MS, CONCURRENCY, LIMIT_PER_SECOND] = [20, 200, 1000];

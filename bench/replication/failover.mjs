@@ -1,17 +1,17 @@
 // Time without a master: from the loss of the master's machine to the first acknowledgement of a send that began afterwards. Each of three machines
 // runs name server, controller and broker. The Java client with its default settings needs up to a minute, so only the first runs wait for it.
-// Usage: node bench/failover.mjs [--runs n] [--apache-runs n] [--slow-runs n] [--only ours,apache] [--faults kill,freeze] [--margin factor] [--save]
+// Usage: node bench/replication/failover.mjs [--runs n] [--apache-runs n] [--slow-runs n] [--only ours,apache] [--faults kill,freeze] [--margin factor] [--save]
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { apacheProcess, classPath, properties, root } from './kit/contestants.mjs';
-import { freePorts, launch } from './kit/processes.mjs';
-import { hardware, median, table } from './kit/report.mjs';
-import { save } from './results.mjs';
-import { labelled } from './kit/labels.mjs';
+import { apacheProcess, classPath, properties, root } from '../kit/contestants.mjs';
+import { freePorts, launch } from '../kit/processes.mjs';
+import { hardware, median, table } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
+import { labelled } from '../kit/labels.mjs';
 
 const { values: flags } = parseArgs({
   options: {
@@ -87,7 +87,7 @@ async function planCluster(top) {
 }
 
 function javaProbe(folder, namesrvAddr, pollMs) {
-  const args = [...jvm, `-Duser.home=${folder}`, '-cp', classPath('client'), join(root, 'bench/failover/Probe.java')];
+  const args = [...jvm, `-Duser.home=${folder}`, '-cp', classPath('client'), join(root, 'bench/replication/Probe.java')];
   const java = launch('probe', 'java', [...args, namesrvAddr, topic, String(pollMs)]);
   const probe = { title: `Java, routes every ${pollMs / 1000} s`, isSlow: pollMs > 1000, beganMs: 0, stop: java.kill };
   createInterface({ input: java.child.stdout }).on('line', (line) => {

@@ -1,5 +1,5 @@
 // Idempotent listeners, with and without batches, beside the same transaction written by hand, and the outbox relay with a small and a large backlog. Needs PostgreSQL and MariaDB.
-// Usage: node bench/database.mjs [--messages 3000] [--rows 1000000] [--rounds 3] [--save <name>]
+// Usage: node bench/database/run.mjs [--messages 3000] [--rows 1000000] [--rounds 3] [--save <name>]
 import 'reflect-metadata';
 import { createPool } from 'mysql2/promise';
 import * as nest from 'nest-rocketmq';
@@ -10,12 +10,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import pg from 'pg';
-import { startDatabase } from '../tools/peers/start-database.mjs';
-import { choosePorts, contestants, requireBuilds } from './kit/contestants.mjs';
-import { application, sideBySide } from './kit/database-parts.mjs';
-import { createTopic } from './kit/nest-topic.mjs';
-import { hardware, median, ranged, table, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { startDatabase } from '../../tools/peers/start-database.mjs';
+import { choosePorts, contestants, requireBuilds } from '../kit/contestants.mjs';
+import { application, sideBySide } from '../kit/database-parts.mjs';
+import { createTopic } from '../kit/nest-topic.mjs';
+import { hardware, median, ranged, table, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const text = (value) => ({ type: 'string', default: value });
 const { values } = parseArgs({ options: { messages: text('3000'), rows: text('1000000'), rounds: text('3'), save: { type: 'string' } } });

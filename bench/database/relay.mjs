@@ -1,5 +1,5 @@
 // What a lasting fault, a large table and a busy sharding key cost the other messages of an outbox.
-// Usage: node bench/relay.mjs [--dialects postgres,mysql] [--parts silent,missing,snapshot,keys] [--rows 100000] [--seconds 65] [--rounds 3] [--save <name>]
+// Usage: node bench/database/relay.mjs [--dialects postgres,mysql] [--parts silent,missing,snapshot,keys] [--rows 100000] [--seconds 65] [--rounds 3] [--save <name>]
 import 'reflect-metadata';
 import mysql from 'mysql2/promise';
 import * as nest from 'nest-rocketmq';
@@ -9,13 +9,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import pg from 'pg';
-import { startDatabase } from '../tools/peers/start-database.mjs';
-import { choosePorts, contestants, requireBuilds, startServer, usual, writeConf } from './kit/contestants.mjs';
-import { application } from './kit/database-parts.mjs';
-import { createTopic } from './kit/nest-topic.mjs';
-import { cpuSeconds, withChildren } from './kit/processes.mjs';
-import { hardware, ranged, table, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { startDatabase } from '../../tools/peers/start-database.mjs';
+import { choosePorts, contestants, requireBuilds, startServer, usual, writeConf } from '../kit/contestants.mjs';
+import { application } from '../kit/database-parts.mjs';
+import { createTopic } from '../kit/nest-topic.mjs';
+import { cpuSeconds, withChildren } from '../kit/processes.mjs';
+import { hardware, ranged, table, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 // Sweeps can be a minute apart, and each round must contain one.
 const defaults = { dialects: 'postgres,mysql', parts: 'silent,missing,snapshot,keys', rows: '100000', seconds: '65', rounds: '3' };

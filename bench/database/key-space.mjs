@@ -2,7 +2,7 @@
 import { createPool } from 'mysql2/promise';
 import { databaseSchema } from 'nest-rocketmq';
 import pg from 'pg';
-import { startDatabase } from '../tools/peers/start-database.mjs';
+import { startDatabase } from '../../tools/peers/start-database.mjs';
 
 const KEYS = 200_000;
 const ROUNDS = 3;

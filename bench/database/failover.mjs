@@ -1,5 +1,5 @@
 // How long a listener needs for 40 orders after every connection of its pool has failed, while new connections work.
-// Usage: node bench/database-failover.mjs [--rounds 3] [--save <name>]
+// Usage: node bench/database/failover.mjs [--rounds 3] [--save <name>]
 import 'reflect-metadata';
 import { transformFile } from '@swc/core';
 import * as nest from 'nest-rocketmq';
@@ -9,14 +9,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { DataSource } from 'typeorm';
-import { startDatabase } from '../tools/peers/start-database.mjs';
-import { application } from './kit/database-parts.mjs';
-import { createTopic } from './kit/nest-topic.mjs';
-import { hardware, ranged, table } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { startDatabase } from '../../tools/peers/start-database.mjs';
+import { application } from '../kit/database-parts.mjs';
+import { createTopic } from '../kit/nest-topic.mjs';
+import { hardware, ranged, table } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const { values } = parseArgs({ options: { rounds: { type: 'string', default: '3' }, save: { type: 'string' } } });
-const proxySource = join(import.meta.dirname, '../libs/nest-rocketmq/test/services/failover/cutting-proxy.ts');
+const proxySource = join(import.meta.dirname, '../../libs/nest-rocketmq/test/services/failover/cutting-proxy.ts');
 const { code } = await transformFile(proxySource, { jsc: { target: 'es2022' } });
 const { CuttingProxy } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
 

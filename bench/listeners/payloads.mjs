@@ -1,5 +1,5 @@
 // The CPU time of a plain send and a plain delivery in a Nest application, compared with another build, for payloads of several shapes.
-// Usage: node bench/payloads.mjs --other <built clone> [--sizes 1,64] [--rounds 20] [--warm-up 4] [--quick] [--save <name>]
+// Usage: node bench/listeners/payloads.mjs --other <built clone> [--sizes 1,64] [--rounds 20] [--warm-up 4] [--quick] [--save <name>]
 import 'reflect-metadata';
 import { NestFactory } from '@nestjs/core';
 import { RocketMQModule } from 'nest-rocketmq';
@@ -8,14 +8,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { choosePorts, contestants, requireBuilds, root, titles } from './kit/contestants.mjs';
-import { perItem, serverTable } from './kit/figures.mjs';
-import { commanded } from './kit/load.mjs';
-import { inRotation, methodFlags, methodOf, V8_FLAGS, warmUpAll } from './kit/method.mjs';
-import { createTopic } from './kit/nest-topic.mjs';
-import { launch } from './kit/processes.mjs';
-import { hardware } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { choosePorts, contestants, requireBuilds, root, titles } from '../kit/contestants.mjs';
+import { perItem, serverTable } from '../kit/figures.mjs';
+import { commanded } from '../kit/load.mjs';
+import { inRotation, methodFlags, methodOf, V8_FLAGS, warmUpAll } from '../kit/method.mjs';
+import { createTopic } from '../kit/nest-topic.mjs';
+import { launch } from '../kit/processes.mjs';
+import { hardware } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const { values } = parseArgs({ options: { ...methodFlags, sizes: { type: 'string', default: '1,64' }, save: { type: 'string' } } });
 assert(values.other !== undefined, '--other must name a built clone');
@@ -28,7 +28,7 @@ async function start(name, clone) {
   const imports = [RocketMQModule.forRoot({ namesrvAddr: broker.nameServer })];
   const admin = await NestFactory.createApplicationContext({ module: class App {}, imports }, { logger: false });
   await createTopic(admin, name, 4).finally(() => admin.close());
-  const args = [...V8_FLAGS, join(root, 'bench/payloads-app.mjs'), broker.nameServer, resolve(clone), name];
+  const args = [...V8_FLAGS, join(root, 'bench/listeners/payloads-app.mjs'), broker.nameServer, resolve(clone), name];
   return { name, load: await commanded(launch(name, process.execPath, args)) };
 }
 

@@ -1,17 +1,17 @@
 // Measures how long sends wait while a broker copies pending dead letters forward, beside the same sends just before. The flush mode is SYNC_FLUSH.
-// Usage: node bench/dead-letters.mjs [--letters 100000] [--size 1024] [--rounds 3] [--save]
+// Usage: node bench/servers/dead-letters.mjs [--letters 100000] [--size 1024] [--rounds 3] [--save]
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import * as protocol from 'rocketmq-core/internal/protocol';
-import { inParallel } from './growth/clients.mjs';
-import { Wire } from './growth/wire.mjs';
-import { argsOf, choosePorts, requireBuilds, root, usual, writeConf } from './kit/contestants.mjs';
-import { launch, printed } from './kit/processes.mjs';
-import { hardware, inRounds, table, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { inParallel } from '../growth/clients.mjs';
+import { Wire } from '../growth/wire.mjs';
+import { argsOf, choosePorts, requireBuilds, root, usual, writeConf } from '../kit/contestants.mjs';
+import { launch, printed } from '../kit/processes.mjs';
+import { hardware, inRounds, table, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const text = (value) => ({ type: 'string', default: value });
 const { values: flags } = parseArgs({

@@ -1,6 +1,6 @@
 // The latency of sends while queries by key read from a slow disk that the page cache does not cover, compared with Apache.
 // It needs root, and Debian's packages nbdkit, libnbd-bin and fuse3.
-// Usage: node bench/cold-queries.mjs [--other <built clone>] [--rounds 8] [--warm-up 2] [--quick] [--save <name>]
+// Usage: node bench/reads/cold-queries.mjs [--other <built clone>] [--rounds 8] [--warm-up 2] [--quick] [--save <name>]
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { ClientInstance } from 'rocketmq-core/client';
-import { choosePorts, contestants, requireBuilds, titles } from './kit/contestants.mjs';
-import { p99Of, rate, serverTable } from './kit/figures.mjs';
-import { inRotation, methodFlags, methodOf, serverOptions, warmUpAll } from './kit/method.mjs';
-import { launch } from './kit/processes.mjs';
-import { machine } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { choosePorts, contestants, requireBuilds, titles } from '../kit/contestants.mjs';
+import { p99Of, rate, serverTable } from '../kit/figures.mjs';
+import { inRotation, methodFlags, methodOf, serverOptions, warmUpAll } from '../kit/method.mjs';
+import { launch } from '../kit/processes.mjs';
+import { machine } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const { values } = parseArgs({ options: { ...methodFlags, save: { type: 'string' } } });
 const method = methodOf(values, { rounds: 8, warmUpTurns: 2 });

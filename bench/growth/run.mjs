@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { choosePorts, contestants, requireBuilds, usual } from './kit/contestants.mjs';
-import { inParallel, PARALLEL, startBystander } from './growth/clients.mjs';
-import { Wire } from './growth/wire.mjs';
-import { residentMib } from './kit/processes.mjs';
-import { hardware, inRounds, table, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { choosePorts, contestants, requireBuilds, usual } from '../kit/contestants.mjs';
+import { inParallel, PARALLEL, startBystander } from './clients.mjs';
+import { Wire } from './wire.mjs';
+import { residentMib } from '../kit/processes.mjs';
+import { hardware, inRounds, table, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const { values: flags } = parseArgs({
   options: {

@@ -1,5 +1,5 @@
 // Measures the start, the memory and the pauses of a broker with many topics and groups in ordinary use: see docs/operations/sizing.md.
-// Usage: node bench/size.mjs [--topics 10000] [--rounds 3] [--against <built clone>] [--folder <keeps the store for the next run>] [--save]
+// Usage: node bench/growth/size.mjs [--topics 10000] [--rounds 3] [--against <built clone>] [--folder <keeps the store for the next run>] [--save]
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import * as protocol from 'rocketmq-core/internal/protocol';
-import { argsOf, choosePorts, requireBuilds, root, usual, writeConf } from './kit/contestants.mjs';
-import { inParallel } from './growth/clients.mjs';
-import { Wire } from './growth/wire.mjs';
-import { cpuSeconds, launch, printed, residentMib } from './kit/processes.mjs';
-import { hardware, inRounds, table, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { argsOf, choosePorts, requireBuilds, root, usual, writeConf } from '../kit/contestants.mjs';
+import { inParallel } from './clients.mjs';
+import { Wire } from './wire.mjs';
+import { cpuSeconds, launch, printed, residentMib } from '../kit/processes.mjs';
+import { hardware, inRounds, table, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const text = { type: 'string' };
 const { values: flags } = parseArgs({

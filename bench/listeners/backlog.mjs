@@ -1,5 +1,5 @@
 // The peak memory of a Nest application with default settings that drains a backlog of large messages.
-// Usage: node bench/backlog.mjs [--save <name>]
+// Usage: node bench/listeners/backlog.mjs [--save <name>]
 import 'reflect-metadata';
 import { NestFactory } from '@nestjs/core';
 import { RocketMQConnection, RocketMQModule } from 'nest-rocketmq';
@@ -9,10 +9,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { choosePorts, contestants, requireBuilds } from './kit/contestants.mjs';
-import { createTopic } from './kit/nest-topic.mjs';
-import { hardware, table, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
+import { choosePorts, contestants, requireBuilds } from '../kit/contestants.mjs';
+import { createTopic } from '../kit/nest-topic.mjs';
+import { hardware, table, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const [COUNT, QUEUES, BYTES, HANDLER_MS] = [128, 64, 3_900_000, 300];
 const { values } = parseArgs({ options: { save: { type: 'string' } } });

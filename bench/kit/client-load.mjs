@@ -1,10 +1,11 @@
 // The load of bench/java/Load.java for our client, with the same commands on standard input and the same answers.
-// Usage: node bench/client-load.mjs <name server> [further options of the client as JSON]
+// Usage: node bench/kit/client-load.mjs <name server> <built clone> [further options of the client as JSON]
+import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { ClientInstance } from 'rocketmq-core/client';
-import { labelled } from './kit/labels.mjs';
+import { labelled } from './labels.mjs';
 
-const [namesrvAddr, options = '{}'] = process.argv.slice(2);
+const [namesrvAddr, clone, options = '{}'] = process.argv.slice(2);
+const { ClientInstance } = await import(resolve(clone, 'libs/rocketmq-core/dist/src/client/public.js'));
 
 const sendTimeoutMs = 10_000;
 const drainTimeoutMs = 600_000;

@@ -11,9 +11,9 @@ import { RemotingClient } from 'rocketmq-core/internal/remoting';
 import { SystemClock } from 'rocketmq-core/internal/runtime';
 import { HeartBeat, SendMessageV2 } from 'rocketmq-core/internal/protocol';
 import { eventually } from 'rocketmq-core/internal/testing';
-import { choosePorts, classPath, startProxy, startServer, titles, writeConf } from './kit/contestants.mjs';
-import { highest, medianOf, NO_SLOWER, perItem, rate, serverTable } from './kit/figures.mjs';
-import { inRotation, methodFlags, methodOf, methodText, serverOptions, warmUpAll } from './kit/method.mjs';
+import { choosePorts, classPath, startProxy, startServer, titles, writeConf } from '../kit/contestants.mjs';
+import { highest, medianOf, NO_SLOWER, perItem, rate, serverTable } from '../kit/figures.mjs';
+import { inRotation, methodFlags, methodOf, methodText, serverOptions, warmUpAll } from '../kit/method.mjs';
 import {
   cpuSecondsWithoutCompilers,
   freePorts,
@@ -22,9 +22,9 @@ import {
   printed,
   residentMib,
   withChildren,
-} from './kit/processes.mjs';
-import { machine, median, whole } from './kit/report.mjs';
-import { save } from './results.mjs';
+} from '../kit/processes.mjs';
+import { machine, median, whole } from '../kit/report.mjs';
+import { save } from '../results/save.mjs';
 
 const [text, flag] = [{ type: 'string' }, { type: 'boolean' }];
 const { values: flags } = parseArgs({
@@ -132,7 +132,7 @@ async function underLoad() {
   const servers = [];
   for (const name of [...options.only.split(','), ...(options.other ? ['other'] : [])]) servers.push(await start(name));
   const jvm = ['-XX:+UseSerialGC', KEEP_COMPILER_THREADS, `-Duser.home=${home}`, '-cp', classPath('client-java', '5.2.2')];
-  const load = launch('the SDK', 'java', [...jvm, join(import.meta.dirname, 'grpc/SdkLoad.java')]);
+  const load = launch('the SDK', 'java', [...jvm, join(import.meta.dirname, 'SdkLoad.java')]);
   const rows = await measure(servers.map((one) => ({ ...one, load, pids: [...one.serverPids, load.pid] })));
   await Promise.all([load, ...servers.map(({ server }) => server)].map((program) => program.kill()));
   return serverTable(titles, rows);

@@ -1,5 +1,5 @@
 // The peak memory of a consumer whose first 256 calls were slow, beside one that had only fast calls, on each path of a listener.
-// Usage: node bench/slow-calls.mjs [--only plain,order] [--rounds n] [--other <built clone>] [--save <name>]
+// Usage: node bench/listeners/slow-calls.mjs [--only plain,order] [--rounds n] [--other <built clone>] [--save <name>]
 // `--other` adds the figures of another build, and compares the CPU time of fast calls with it. They are printed, but not saved.
 import 'reflect-metadata';
 import { NestFactory } from '@nestjs/core';
@@ -8,15 +8,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { startDatabase } from '../tools/peers/start-database.mjs';
-import { choosePorts, contestants, requireBuilds } from './kit/contestants.mjs';
-import { figureCell, highest, perItem, ratioCell } from './kit/figures.mjs';
-import { labelled } from './kit/labels.mjs';
-import { inRotation, V8_FLAGS } from './kit/method.mjs';
-import { createTopic } from './kit/nest-topic.mjs';
-import { fixed, hardware, table, whole } from './kit/report.mjs';
-import { startApplication } from './nest/children.mjs';
-import { save } from './results.mjs';
+import { startDatabase } from '../../tools/peers/start-database.mjs';
+import { choosePorts, contestants, requireBuilds } from '../kit/contestants.mjs';
+import { figureCell, highest, perItem, ratioCell } from '../kit/figures.mjs';
+import { labelled } from '../kit/labels.mjs';
+import { inRotation, V8_FLAGS } from '../kit/method.mjs';
+import { createTopic } from '../kit/nest-topic.mjs';
+import { fixed, hardware, table, whole } from '../kit/report.mjs';
+import { startApplication } from '../nest/children.mjs';
+import { save } from '../results/save.mjs';
 
 const [SLOW_CALLS, QUEUES, BATCH, TURN] = [256, 8, 32, 4096];
 const text = { type: 'string' };
@@ -37,7 +37,7 @@ const paths = {
 const chosen = values.only?.split(',') ?? Object.keys(paths);
 const unknown = chosen.find((name) => !(name in paths));
 if (unknown !== undefined) throw new Error(`--only names ${unknown}, but the paths are ${Object.keys(paths).join(', ')}`);
-const builds = { ours: join(import.meta.dirname, '..'), ...(values.other !== undefined && { other: resolve(values.other) }) };
+const builds = { ours: join(import.meta.dirname, '../..'), ...(values.other !== undefined && { other: resolve(values.other) }) };
 
 const body = Buffer.from(JSON.stringify({ id: 1, text: 'x'.repeat(236) }));
 function messageOf(topic, n) {

@@ -1,14 +1,14 @@
 // The CPU time that the command `rocketmq` needs to start, compared with another build. Every command loads what `--version` loads.
-// Usage: node bench/command-start.mjs --other <built clone> [--rounds 20] [--quick]
+// Usage: node bench/cli/command-start.mjs --other <built clone> [--rounds 20] [--quick]
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { root, titles } from './kit/contestants.mjs';
-import { perItem, serverTable } from './kit/figures.mjs';
-import { inRotation, methodFlags, methodOf } from './kit/method.mjs';
-import { hardware } from './kit/report.mjs';
+import { root, titles } from '../kit/contestants.mjs';
+import { perItem, serverTable } from '../kit/figures.mjs';
+import { inRotation, methodFlags, methodOf } from '../kit/method.mjs';
+import { hardware } from '../kit/report.mjs';
 
 const { values } = parseArgs({ options: methodFlags });
 assert(values.other !== undefined, '--other must name a built clone');
