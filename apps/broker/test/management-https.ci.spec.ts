@@ -1,12 +1,12 @@
 import { jest } from '@jest/globals';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { get } from 'node:https';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { ScriptedProcess } from 'rocketmq-core/internal/testing';
-import { selfSigned } from '../../../libs/rocketmq-core/testing/certificates.js';
 import { runBroker } from '../src/broker-app.js';
 
 describe('a management address with managementHttps=true', () => {
@@ -16,9 +16,8 @@ describe('a management address with managementHttps=true', () => {
   const store = ['--storePathRootDir', folder, '--storePathCommitLog', join(folder, 'commitlog')];
   const flags = [...store, '--listenPort', '0', '--managementPort', '0', '--managementHttps', 'true'];
   beforeAll(() => {
-    const made = selfSigned('IP:127.0.0.1');
-    writeFileSync(cert, made.cert);
-    writeFileSync(key, made.key);
+    const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1';
+    execFileSync('openssl', [...request.split(' '), '-out', cert, '-keyout', key], { stdio: 'pipe' });
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
