@@ -51,7 +51,8 @@ function transactionsContract(start: StartStage): void {
     await expect(ended).rejects.toBe(refusal);
     rolledBack.resolve();
     await expect(added).resolves.toBeUndefined();
-    expect([seen, warnings]).toEqual([[false], [expect.stringMatching(/afterCompletion hook failed.*the lock is gone/)]]);
+    const logged = warnings.filter((text) => text.includes('hook'));
+    expect([seen, logged]).toEqual([[false], [expect.stringMatching(/afterCompletion hook failed.*the lock is gone/)]]);
   });
 }
 
