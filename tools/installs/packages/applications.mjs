@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { manifest } from '../../../scripts/build/tree.mjs';
-import { firstStep, install, pnpmSettings, ways } from './installs.mjs';
+import { firstStep, install, ways } from './installs.mjs';
 import { emptyProject, run, withoutSlowStart } from './projects.mjs';
 
 /** What `nest new` gave at the time of each major version. */
@@ -92,8 +92,6 @@ export async function runApplication(folder, application, { env: common, release
   const path = emptyProject(join(folder, 'application'), { dependencies, type: 'commonjs' });
   const shell = (command) => run('sh', ['-c', command], { cwd: path, env });
   const versions = () => Object.keys(dependencies).map((name) => `${name}@${manifest(join(path, 'node_modules', name)).version}`);
-  // The added line is for Jest.
-  if (manager === 'pnpm@12') writeFileSync(join(path, 'pnpm-workspace.yaml'), `${pnpmSettings}  '@parcel/watcher': false\n`);
   const [command] = ways[way].split(' ');
   await shell(`${command} install`);
   const before = versions();

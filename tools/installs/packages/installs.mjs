@@ -16,7 +16,6 @@ assert.ok(readFileSync('README.md', 'utf8').includes(`\n${microservices}\n${npm}
 
 /** The command that precedes each of the `ways`. */
 export const firstStep = (manager, nest) => microservices.replace('npm', manager).replace('VERSION', nest);
-export const [, pnpmSettings] = /^```yaml\n([^]*?)^```$/m.exec(page);
 
 const { version } = manifest('.');
 const separate = ['rocketmq-core', 'nest-rocketmq', 'rocketmq-console'].map((name) => `./${name}-${version}.tgz`).join(' ');

@@ -2,8 +2,10 @@ import { isForegroundCommand, nodeProblem } from './launch-command.js';
 
 describe('the launch of a command', () => {
   it('refuses only versions of Node that cannot run it', () => {
-    const tooOld = ['16.20.2', '18.20.8', '20.19.0', '21.7.3', '22.11.0'];
-    expect([...tooOld, '22.12.0', '26.0.0', '27.0.0'].filter((version) => nodeProblem(version)?.includes(version))).toEqual(tooOld);
+    const tooOld = ['16.20.2', '18.20.8', '20.19.0', '21.7.3', '22.14.0', '23.7.0'];
+    expect([...tooOld, '22.15.0', '24.0.0', '26.0.0', '27.0.0'].filter((version) => nodeProblem(version)?.includes(version))).toEqual(
+      tooOld,
+    );
   });
 
   it('ties it to its shell only when npm waits for it', () => {

@@ -14,10 +14,10 @@ export async function launch(command: () => Promise<unknown>): Promise<void> {
   await command();
 }
 
-/** Refuses only versions that cannot `require` an ES module, because the checks for Windows and Alpine run on older builds than `engines` names. */
+/** Accepts every long-term release that has zstd, because the checks for Windows and Alpine run on older builds than `engines` names. */
 export function nodeProblem(version: string): string | undefined {
   const [major = 0, minor = 0] = version.split('.').map(Number);
-  if (major > 22 || (major === 22 && minor >= 12)) return undefined;
+  if (major > 23 || (major === 22 && minor >= 15)) return undefined;
   return `Node ${version} is too old for RocketMQ: install Node 26 or later`;
 }
 
