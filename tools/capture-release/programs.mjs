@@ -18,10 +18,10 @@ export function loadEntry(clone, specifier) {
 
 /** The entry points of rocketmq-core, as `core.d.mts` describes them. */
 export async function coreOf(clone) {
-  const [client, broker, namesrv, testing] = await Promise.all(
-    ['client', 'broker', 'namesrv', 'internal/testing'].map((name) => loadEntry(clone, `rocketmq-core/${name}`)),
+  const [client, broker, namesrv, protocol, testing] = await Promise.all(
+    ['client', 'broker', 'namesrv', 'internal/protocol', 'internal/testing'].map((name) => loadEntry(clone, `rocketmq-core/${name}`)),
   );
-  return { client, broker, namesrv, testing };
+  return { client, broker, namesrv, protocol, testing };
 }
 
 /** Runs a program that ends by itself. @returns its exit code and what it printed */

@@ -10,8 +10,8 @@ import { BROKER, imagesOf, SAVED_AFTER_MS } from './stores.mjs';
 
 /** A reopened set calls the addresses that its controllers have saved. The tests listen on 127.0.0.1, so no server of theirs gets these calls. */
 const BROKER_HOST = '127.0.0.2';
-/** Since format 4, the manual sets up a replica set with property checksums. */
-const SET_CONFIG = { enabledAppendPropCRC: true };
+/** Since format 4, the manual sets up a replica set with property checksums. Only a replica with ASYNC_FLUSH writes the file `replicaBootId`. */
+const SET_CONFIG = { enabledAppendPropCRC: true, flushDiskType: 'ASYNC_FLUSH' };
 const QUEUE = { topic: 'epochs', brokerName: SET.brokerName, queueId: 0 };
 
 class RunningSet {

@@ -13,7 +13,7 @@ import { connectMembers } from './format-5.mjs';
 import { fillRoots } from './format-6.mjs';
 import { observeBackup, observeImport } from './observe-backup.mjs';
 import { observeStore, STORE_SIZES } from './observe.mjs';
-import { coreOf, loadEntry, startProgram } from './programs.mjs';
+import { coreOf, startProgram } from './programs.mjs';
 
 const FORMAT = 6;
 const SHORT_PAUSES = { flushConsumerOffsetInterval: 100, flushDelayOffsetInterval: 100, timerFlushIntervalMs: 100 };
@@ -106,8 +106,7 @@ export async function backupsOf(clone) {
   await broker.end();
   await nameServer.end();
   const found = await observeBackup(core, folder, image, record);
-  const { MetadataExport } = await loadEntry(clone, 'rocketmq-core/internal/protocol');
-  const imported = await observeImport(core, folder, MetadataExport.decode(exported), record);
+  const imported = await observeImport(core, folder, core.protocol.MetadataExport.decode(exported), record);
   rmSync(folder, { recursive: true });
   return new Map([
     ['backup.image', image],

@@ -67,8 +67,7 @@ async function openSql() {
 async function main(): Promise<void> {
   const { module, count, insert } = await (url.startsWith('mongodb') ? openMongo() : openSql());
   const observers = [{ sent: () => dieOnce('in the relay'), ended: () => dieOnce('after the commit') }];
-  // The test of an upgrade also runs this program on release 0.11.0, which needs the option to behave as today's code does.
-  @Module({ imports: [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr, observers }), module] })
+  @Module({ imports: [RocketMQModule.forRoot({ namesrvAddr, observers }), module] })
   class App {}
   const app = await NestFactory.createApplicationContext(App, { logger: ['warn'] });
   app.enableShutdownHooks();

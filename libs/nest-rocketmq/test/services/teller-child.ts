@@ -71,7 +71,7 @@ class Teller {
 }
 
 @Module({
-  imports: [RocketMQModule.forRoot({ defaults: '0.6', namesrvAddr, ensureTopics: 'create' }), RocketMQDatabaseModule.forRoot({ adapter })],
+  imports: [RocketMQModule.forRoot({ namesrvAddr, ensureTopics: 'create' }), RocketMQDatabaseModule.forRoot({ adapter })],
   providers: [Teller],
 })
 class App {}

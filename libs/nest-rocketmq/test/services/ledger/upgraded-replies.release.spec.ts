@@ -1,4 +1,4 @@
-// Processes of release 0.11.0, which stores no replies, and of today's code share a table of keys and call each other, while the table is migrated.
+// Processes of the last release and of today's code share a table of keys and call each other, while the table is migrated.
 import 'reflect-metadata';
 import { Logger } from '@nestjs/common';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { lastValueFrom, toArray } from 'rxjs';
+import { lastRelease } from '../../../../../tools/capture-release/releases.mjs';
 import { MySql } from '../../../../rocketmq-core/test/kit/mysql.js';
 import { Postgres } from '../../../../rocketmq-core/test/kit/postgres.js';
 import { AlreadyHandledError, databaseSchema, RocketMQClient } from '../../../src/index.js';
@@ -23,7 +24,7 @@ beforeAll(async () => {
   Logger.overrideLogger(false);
   folder = await mkdtemp(join(tmpdir(), 'upgraded-replies-'));
   const child = ['test/services/teller-child'];
-  programs = [...(await compileNest(join(folder, 'old'), child, '0.11.0')), ...(await compileNest(join(folder, 'new'), child))];
+  programs = [...(await compileNest(join(folder, 'old'), child, lastRelease())), ...(await compileNest(join(folder, 'new'), child))];
 }, TIMEOUT_MS);
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
@@ -51,11 +52,10 @@ it.each(['postgres', 'mysql'] as const)(
         Boolean,
       );
       await execute(library, migration);
-      expect([await ask('old', 2)]).toEqual(await bookings(2));
-      await expect(ask('new', 2)).rejects.toThrow(AlreadyHandledError);
+      const old = await ask('old', 2);
+      expect([await ask('new', 2), ...(await bookings(2))]).toEqual([old, old]);
       const reply = await ask('new', 3);
-      await ask('old', 3);
-      expect([await ask('new', 3), await askFromOld(3), ...(await bookings(3))]).toEqual([reply, reply, reply]);
+      expect([await ask('old', 3), await askFromOld(3), ...(await bookings(3))]).toEqual([reply, reply, reply]);
     } finally {
       await Promise.all([client.close(), library.close(), ...tellers.map((one) => one.stop())]);
       await Promise.all([server.stop(), testing.stop()]);

@@ -1,0 +1,1 @@
+export { SqlIdempotencyOptions, SqlIdempotencyStore } from './declarations.js';
