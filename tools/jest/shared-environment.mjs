@@ -11,19 +11,23 @@ const STATE_OF_FILE = /^(JEST_STATE_SYMBOL|EVENT_HANDLERS|TEST_TIMEOUT_SYMBOL|RE
 /** For tests with real servers, whose time cannot be moved. */
 const REAL_TIME = { start() {}, stop() {}, waitedMs: 0, isInstalled: true };
 
-let shared;
+/** The idle context for each set of options, because a worker may run the files of several projects. */
+const shared = new Map();
 
 export default class SharedEnvironment extends Environment {
   /** Whether the next file may use this context. Known when the tests of a file have ended. */
   isReusable = false;
+  #options;
   #time;
   #mayShare;
   #hasFailed = false;
   #waitedBeforeTestMs = 0;
 
   constructor(config, context) {
-    if (shared !== undefined) return shared;
+    const options = JSON.stringify(config.projectConfig.testEnvironmentOptions);
+    if (shared.has(options)) return shared.get(options);
     super(config, context);
+    this.#options = options;
     const { watch, watchAll } = config.globalConfig;
     this.#mayShare = !watch && !watchAll;
     this.#time = config.projectConfig.testEnvironmentOptions.realTime ? REAL_TIME : new TestTime(this);
@@ -31,12 +35,12 @@ export default class SharedEnvironment extends Environment {
 
   async setup() {
     await super.setup();
-    shared = undefined;
+    shared.delete(this.#options);
     this.isReusable = false;
   }
 
   handleTestEvent(event, state) {
-    super.handleTestEvent(event);
+    super.handleTestEvent(event, state);
     // Not earlier: jest-circus must load with the real timers, because it limits the real time of a test.
     if (event.name === 'setup') this.#time.start();
     if (event.name === 'test_start') {
@@ -56,7 +60,7 @@ export default class SharedEnvironment extends Environment {
     for (const symbol of Object.getOwnPropertySymbols(this.global)) {
       if (STATE_OF_FILE.test(symbol.description)) delete this.global[symbol];
     }
-    shared = this;
+    shared.set(this.#options, this);
   }
 
   #judge({ errors }) {

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { bySql, ClientInstance, type ClientOptions } from 'rocketmq-core/client';
 import { SystemClock } from 'rocketmq-core/internal/runtime';
 import { decodeTopicRouteData, GetRouteinfoByTopic, ResponseCode } from 'rocketmq-core/internal/protocol';
-import { eventually, freeListenPort, ScriptedProcess } from 'rocketmq-core/internal/testing';
+import { eventually, freeListenPort, OutageLog, ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { RemotingClient } from '../../../../libs/rocketmq-core/src/remoting/index.js';
 import { runDevProgram } from '../../src/cli/dev-program.js';
 import { ApiClient } from '../server/api-client.js';
@@ -165,7 +165,8 @@ describe('rocketmq dev', () => {
 
   it('keeps its messages in a small folder, which one process uses at a time', async () => {
     const first = await start('--dataDir', folder);
-    await (await connect({ namesrvAddr: first.namesrvAddr })).producer.send({ topic: 'orders', body: 'kept', keys: ['k'] });
+    const { producer } = await connect({ namesrvAddr: first.namesrvAddr, logger: new OutageLog() });
+    await producer.send({ topic: 'orders', body: 'kept', keys: ['k'] });
     expect(await refusal('--dataDir', folder)).toMatch(
       /^1 rocketmq dev: the folder .* open in another process.* --dataDir, or use --temporary\n$/,
     );

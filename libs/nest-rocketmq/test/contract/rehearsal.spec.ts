@@ -1,11 +1,13 @@
 // Runs with several versions of Nest and with several test runners.
 import 'reflect-metadata';
-import { Injectable, Module } from '@nestjs/common';
+import { Injectable, Logger, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Idempotent, RocketMQListener, RocketMQTemplate } from 'nest-rocketmq';
 import { rehearse, RocketMQTestingModule } from 'nest-rocketmq/testing';
 
 describe('a rehearsal', () => {
+  beforeEach(() => void Logger.overrideLogger(['warn', 'error']));
+
   it('reports the listener that counts a message twice, and not the idempotent one', async () => {
     @Injectable()
     class Counters {
@@ -22,6 +24,7 @@ describe('a rehearsal', () => {
         this.counts.once += 1;
       }
     }
+    const logged: string[] = [];
     const rehearsal = rehearse({
       broker: { topics: ['orders'] },
       app: (testing) => {
@@ -32,10 +35,12 @@ describe('a rehearsal', () => {
       act: (app) => app.get(RocketMQTemplate).send('orders', 1),
       observe: (app) => app.get(Counters).counts,
       skip: ({ fault }) => fault !== 'redelivered',
+      log: (text) => void logged.push(text),
     });
     await expect(rehearsal).rejects.toThrow(
       /^1 of 2 runs with an injected fault gave a different result.*only: 'Counters.plain#1:redelivered'$/s,
     );
+    expect(logged).toEqual([expect.stringContaining('The rehearsal left out the following')]);
   });
 
   it('reports an unhandled rejection of late work, which the test runner does not see', async () => {

@@ -1,4 +1,5 @@
 import 'reflect-metadata';
+import { Logger } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { RocketMQOutbox, RocketMQOutboxModule, type OutboxMessage, type OutboxStore } from '../../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from '../../testing/index.js';
@@ -31,6 +32,7 @@ class ListStore implements OutboxStore<OutboxMessage[]> {
 }
 
 it('sends what a custom store has committed, deletes it there, and releases the lease at the shutdown', async () => {
+  Logger.overrideLogger(['warn']);
   const [store, testing] = [new ListStore(), await RocketMQTesting.start({ topics: ['orders'] })];
   const imports = [RocketMQTestingModule.forRoot({ testing }), RocketMQOutboxModule.forRoot({ store })];
   const app = await NestFactory.createApplicationContext({ module: class App {}, imports }, { logger: false, abortOnError: false });

@@ -43,6 +43,7 @@ describe('credentials of an application', () => {
   });
 
   beforeAll(async () => {
+    Logger.overrideLogger(['warn']);
     cluster = await Cluster.start({ intercept });
     await cluster.createTopic('secured');
     await cluster.beside.close();

@@ -1,12 +1,12 @@
 import 'reflect-metadata';
-import { Controller, Injectable, Module } from '@nestjs/common';
+import { Controller, Injectable, Logger, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { EventPattern, MessagePattern, Transport } from '@nestjs/microservices';
 import { Test } from '@nestjs/testing';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually } from 'rocketmq-core/internal/testing';
+import { eventually, OutageLog } from 'rocketmq-core/internal/testing';
 import { EmbeddedRocketMQ, EmbeddedRocketMQModule } from '../../src/embedded/index.js';
 import {
   clusterPlan,
@@ -160,6 +160,9 @@ describe('an application with typed topics', () => {
     const testingModule = RocketMQTestingModule.forRoot({ hosted: true, options: { ensureTopics: 'check', topics: [topics.note] } });
     const app = await (await Test.createTestingModule({ imports: [testingModule], providers: [Worker] }).compile()).init();
     const [template, testing] = [app.get(RocketMQTemplate), app.get(RocketMQTesting)];
+    // On a busy machine, a request can be in flight for a whole step of the clock, and the client then reports an outage.
+    const log = new OutageLog();
+    Logger.overrideLogger({ log: () => undefined, warn: () => undefined, error: (text: string) => log.log('error', text) });
     await template.send(topics.reminder, 'due', { delayMs: 5000 });
     await testing.advance(7000);
     await testing.waitFor(topics.reminder);

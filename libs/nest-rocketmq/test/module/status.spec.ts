@@ -48,6 +48,8 @@ async function listening(options: RocketMQModuleOptions, logger: LoggerService |
 }
 
 describe('the status of a connection', () => {
+  beforeAll(() => void Logger.overrideLogger(['warn']));
+
   it('tells that its queues move to another member of the group, and that they are back', async () => {
     const testing = await RocketMQTesting.start({ topics: ['status'] });
     const { app, states, events, becomes } = await listening({ namesrvAddr: testing.namesrvAddr });

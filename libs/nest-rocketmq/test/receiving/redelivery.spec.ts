@@ -22,9 +22,11 @@ describe('a listener that fails', () => {
   let folder: string;
   let embedded: EmbeddedRocketMQ;
   let connection: RocketMQConnection;
+  const errors: string[] = [];
+  const logger = { log: () => undefined, warn: () => undefined, error: (text: string) => void errors.push(text) };
 
   beforeAll(async () => {
-    Logger.overrideLogger(['error']);
+    Logger.overrideLogger(logger);
     folder = await mkdtemp(join(tmpdir(), 'nest-redelivery-'));
     // Retries use the delay levels from 3 on.
     const broker = { messageDelayLevel: '1s 1s 1s 1s' };
@@ -40,7 +42,7 @@ describe('a listener that fails', () => {
   async function running(listener: new () => object) {
     @Module({ imports: [RocketMQModule.forRoot({ namesrvAddr: embedded.namesrvAddr })], providers: [listener] })
     class AppModule {}
-    const app = await NestFactory.createApplicationContext(AppModule, { logger: ['error'], abortOnError: false });
+    const app = await NestFactory.createApplicationContext(AppModule, { logger, abortOnError: false });
     await app.init();
     return app;
   }
@@ -75,5 +77,6 @@ describe('a listener that fails', () => {
     await reader.start();
     expect(await letters.all).toEqual(['{"id":7} 2']);
     await app.close();
+    expect(errors).toEqual([expect.stringContaining('threw: never; the message becomes a dead letter (attempt 2)')]);
   });
 });

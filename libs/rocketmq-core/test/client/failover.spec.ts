@@ -1,6 +1,6 @@
 import { ClientInstance } from '../../src/client/index.js';
 import { HANDOVER_REMARK, ResponseCode } from '../../src/protocol/index.js';
-import { eventually, FakeClock } from '../../testing/index.js';
+import { eventually, FakeClock, OutageLog } from '../../testing/index.js';
 import { ScriptedBroker } from './scripted-broker.js';
 
 const HOUR_MS = 3_600_000;
@@ -20,6 +20,7 @@ async function replicaSet({ hasSent = true } = {}) {
   const client = new ClientInstance({
     namesrvAddr: `${names.namesrvAddr};${otherNames.namesrvAddr}`,
     clock,
+    logger: new OutageLog(),
     random: { below: () => 0, bytes: (size) => Buffer.alloc(size) },
     pollNameServerIntervalMs: HOUR_MS,
     heartbeatBrokerIntervalMs: HOUR_MS,

@@ -6,7 +6,7 @@ import {
   NotifyConsumerIdsChanged,
   ResponseCode,
 } from '../../src/protocol/index.js';
-import { eventually } from '../../testing/eventually.js';
+import { eventually, OutageLog } from '../../testing/index.js';
 import { ScriptedBroker } from './scripted-broker.js';
 
 describe('client of a scripted broker', () => {
@@ -15,7 +15,7 @@ describe('client of a scripted broker', () => {
 
   beforeEach(async () => {
     broker = await ScriptedBroker.start();
-    client = new ClientInstance({ namesrvAddr: broker.namesrvAddr });
+    client = new ClientInstance({ namesrvAddr: broker.namesrvAddr, logger: new OutageLog() });
     await client.start();
   });
   afterEach(async () => {

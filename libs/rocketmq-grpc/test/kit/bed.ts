@@ -4,6 +4,7 @@ import { ClientInstance } from 'rocketmq-core/client';
 import { SystemClock, type Clock, type Logger, type Timer } from 'rocketmq-core/internal/runtime';
 import { NameServer } from 'rocketmq-core/namesrv';
 import type { GrpcSettings } from 'rocketmq-core/internal/service';
+import { OutageLog } from 'rocketmq-core/internal/testing';
 import { temporaryFolder } from '../../../rocketmq-core/testing/temporary-folder.js';
 import { Gateway } from '../../src/index.js';
 import { RawClient } from './raw-client.js';
@@ -94,7 +95,8 @@ export class Bed {
     const bed = new Bed();
     await bed.namesrv.start();
     Object.assign(bed, await bed.addBroker('broker-a', options));
-    bed.remoting = new ClientInstance({ namesrvAddr: bed.namesrv.address, credentials: root });
+    // When the broker's clock skips ahead, it closes this client's connection as idle.
+    bed.remoting = new ClientInstance({ namesrvAddr: bed.namesrv.address, credentials: root, logger: new OutageLog() });
     await bed.remoting.start();
     bed.stops.push(() => bed.remoting.shutdown(0));
     return bed;
