@@ -21,7 +21,7 @@ import { usesOldest } from './versions.js';
 import { World, type DatabaseServer } from './world.js';
 import { reasonContract } from './reasons.suite.js';
 
-/** `test/database.spec.ts` runs most of the contract with drizzle, and `atomicity` runs with every library. */
+/** `test/database/database.ci.spec.ts` runs most of the contract with drizzle, and `atomicity` runs with every library. */
 const IN_CI: Selection = { postgres: ['prisma'], mysql: ['typeOrm'] };
 
 function outages(world: World, server: () => DatabaseServer): void {
