@@ -25,16 +25,8 @@ export function selfSignedCertificate(): { cert: string; key: string } {
   // Dates before 2050 must be a UTCTime, and later ones a GeneralizedTime.
   const validity = sequence(der(0x17, Buffer.from('200101000000Z')), der(0x18, Buffer.from('99991231235959Z')));
   const extensions = der(0xa3, sequence(sequence(objectId(SUBJECT_ALT_NAME), der(0x04, sequence(der(0x82, host))))));
-  const signed = sequence(
-    version3,
-    positiveSerial,
-    algorithm,
-    name,
-    validity,
-    name,
-    publicKey.export({ type: 'spki', format: 'der' }),
-    extensions,
-  );
+  const publicKeyInfo = publicKey.export({ type: 'spki', format: 'der' });
+  const signed = sequence(version3, positiveSerial, algorithm, name, validity, name, publicKeyInfo, extensions);
   const certificate = sequence(signed, algorithm, der(0x03, Buffer.of(0), sign('sha256', signed, privateKey)));
   return { cert: new X509Certificate(certificate).toString(), key: privateKey.export({ type: 'pkcs8', format: 'pem' }) };
 }

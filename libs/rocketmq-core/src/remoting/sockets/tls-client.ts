@@ -1,4 +1,3 @@
-import { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { checkServerIdentity, connect, createSecureContext, type PeerCertificate, type TLSSocket } from 'node:tls';
 import type { FileSystem } from '../../runtime/index.js';
@@ -45,22 +44,13 @@ export class TlsClient {
       servername: isIP(servername) > 0 ? '' : servername,
       secureContext,
       rejectUnauthorized,
-      checkServerIdentity: this.options.checkServerIdentity ?? identityProblem,
+      checkServerIdentity: this.options.checkServerIdentity ?? checkServerIdentity,
     });
     return new Promise((resolve, reject) => {
       secure.on('error', (error: HandshakeError) => reject(new Error(handshakeProblem(error, this.names), { cause: error })));
       secure.once('secureConnect', () => resolve(secure));
     });
   }
-}
-
-const WRONG_NAME = 'ERR_TLS_CERT_ALTNAME_INVALID';
-
-/** OpenSSL compares addresses here, because some releases of Node 22 and 24 match no IPv6 address. */
-function identityProblem(host: string, cert: PeerCertificate): Error | undefined {
-  if (isIP(host) === 0) return checkServerIdentity(host, cert);
-  if (new X509Certificate(cert.raw).checkIP(host.replace(/%.*/, '')) !== undefined) return undefined;
-  return Object.assign(new Error(`the certificate is not valid for ${host}`), { code: WRONG_NAME, host, cert });
 }
 
 /** Codes of OpenSSL for a certificate without a chain to a trusted one. */
@@ -84,7 +74,7 @@ function certificateProblem({ code = '', host = '', cert }: HandshakeError, name
   if (untrusted.has(code)) return `is not signed by a trusted certificate authority: set ${names.ca} to the CA certificate`;
   if (code === 'CERT_HAS_EXPIRED') return 'has expired';
   if (code === 'CERT_NOT_YET_VALID') return 'is not valid yet';
-  return code === WRONG_NAME && cert !== undefined ? wrongName(host, cert, names) : undefined;
+  return code === 'ERR_TLS_CERT_ALTNAME_INVALID' && cert !== undefined ? wrongName(host, cert, names) : undefined;
 }
 
 function wrongName(host: string, cert: PeerCertificate, names: TlsOptionNames): string {
