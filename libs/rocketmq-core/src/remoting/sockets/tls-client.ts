@@ -82,7 +82,7 @@ function wrongName(host: string, cert: PeerCertificate, names: TlsOptionNames): 
     return `is for ${cert.subjectaltname}, not for ${host}: set ${names.servername} to one of the names in the certificate`;
   // The common name counts only if it can be a host name. A certificate without a subject has no such field.
   const commonName = String((cert.subject as Partial<PeerCertificate['subject']> | undefined)?.CN ?? '');
-  if (commonName !== '' && identityProblem(commonName, cert) === undefined)
+  if (commonName !== '' && checkServerIdentity(commonName, cert) === undefined)
     return `is for CN=${commonName}, not for ${host}: set ${names.servername} to ${commonName}`;
   return `contains no valid host name: give the server a certificate with subjectAltName=${isIP(host) > 0 ? 'IP' : 'DNS'}:${host}`;
 }
