@@ -3,6 +3,5 @@ export interface Core {
   readonly client: typeof import('rocketmq-core/client');
   readonly broker: typeof import('rocketmq-core/broker');
   readonly namesrv: typeof import('rocketmq-core/namesrv');
-  readonly protocol: typeof import('rocketmq-core/internal/protocol');
   readonly testing: typeof import('rocketmq-core/internal/testing');
 }

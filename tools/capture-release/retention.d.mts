@@ -1,4 +1,6 @@
 import type { Core } from './core.mjs';
 import type { StoreRecord } from './observe.mjs';
 
-export function observeRetention(core: Core, folder: string, record: StoreRecord): Promise<object>;
+type Protocol = typeof import('rocketmq-core/internal/protocol');
+
+export function observeRetention(core: Core & { readonly protocol: Protocol }, folder: string, record: StoreRecord): Promise<object>;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClientInstance } from 'rocketmq-core/client';
 import { NameServer } from 'rocketmq-core/namesrv';
-import { eventually, freeListenPort, MemoryFileSystem, OutageLog, ScriptedProcess } from 'rocketmq-core/internal/testing';
+import { eventually, freeListenPort, MemoryFileSystem, ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { runBroker } from '../src/broker-app.js';
 import type { BrokerRuntime } from 'rocketmq-server/internal/broker';
 import { apacheMetrics } from './apache-metrics.js';
@@ -190,7 +190,8 @@ describe('rocketmq-broker', () => {
       files,
     });
     await process.line('ready');
-    const client = new ClientInstance({ namesrvAddr: nameServer.address, logger: new OutageLog() });
+    // The client may report that it has lost the broker.
+    const client = new ClientInstance({ namesrvAddr: nameServer.address, logger: { log: () => undefined } });
     await client.start();
     const producer = client.producer({ group: 'senders', retryTimesWhenSendFailed: 0 });
     await producer.start();

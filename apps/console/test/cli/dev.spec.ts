@@ -7,10 +7,11 @@ import { join } from 'node:path';
 import { bySql, ClientInstance, type ClientOptions } from 'rocketmq-core/client';
 import { SystemClock } from 'rocketmq-core/internal/runtime';
 import { decodeTopicRouteData, GetRouteinfoByTopic, ResponseCode } from 'rocketmq-core/internal/protocol';
-import { eventually, freeListenPort, OutageLog, ScriptedProcess } from 'rocketmq-core/internal/testing';
+import { eventually, freeListenPort, ScriptedProcess } from 'rocketmq-core/internal/testing';
 import { RemotingClient } from '../../../../libs/rocketmq-core/src/remoting/index.js';
 import { runDevProgram } from '../../src/cli/dev-program.js';
 import { ApiClient } from '../server/api-client.js';
+import { OutageLog } from '../../../../libs/rocketmq-core/test/kit/outage-log.js';
 
 type Addresses = Readonly<Record<'namesrvAddr' | 'brokerAddr' | 'proxyAddr' | 'console' | 'management' | 'dataDir', string>>;
 

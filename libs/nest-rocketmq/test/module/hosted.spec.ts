@@ -6,7 +6,7 @@ import { Test } from '@nestjs/testing';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually, OutageLog } from 'rocketmq-core/internal/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import { EmbeddedRocketMQ, EmbeddedRocketMQModule } from '../../src/embedded/index.js';
 import {
   clusterPlan,
@@ -25,6 +25,7 @@ import {
 } from '../../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from '../../testing/index.js';
 import { describeHosted, hostedConf } from './hosted.suite.js';
+import { OutageLog } from '../../../rocketmq-core/test/kit/outage-log.js';
 
 describeHosted('the option hosted', async () => {
   const dataDir = await mkdtemp(join(tmpdir(), 'nest-rocketmq-'));

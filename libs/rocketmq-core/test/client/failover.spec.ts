@@ -1,7 +1,8 @@
 import { ClientInstance } from '../../src/client/index.js';
 import { HANDOVER_REMARK, ResponseCode } from '../../src/protocol/index.js';
-import { eventually, FakeClock, OutageLog } from '../../testing/index.js';
+import { eventually, FakeClock } from '../../testing/index.js';
 import { ScriptedBroker } from './scripted-broker.js';
+import { OutageLog } from '../kit/outage-log.js';
 
 const HOUR_MS = 3_600_000;
 const message = { topic: 'T', body: 'm' };

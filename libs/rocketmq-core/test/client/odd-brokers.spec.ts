@@ -6,8 +6,9 @@ import {
   NotifyConsumerIdsChanged,
   ResponseCode,
 } from '../../src/protocol/index.js';
-import { eventually, OutageLog } from '../../testing/index.js';
+import { eventually } from '../../testing/index.js';
 import { ScriptedBroker } from './scripted-broker.js';
+import { OutageLog } from '../kit/outage-log.js';
 
 describe('client of a scripted broker', () => {
   let broker: ScriptedBroker;

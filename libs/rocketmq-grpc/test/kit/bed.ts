@@ -4,10 +4,10 @@ import { ClientInstance } from 'rocketmq-core/client';
 import { SystemClock, type Clock, type Logger, type Timer } from 'rocketmq-core/internal/runtime';
 import { NameServer } from 'rocketmq-core/namesrv';
 import type { GrpcSettings } from 'rocketmq-core/internal/service';
-import { OutageLog } from 'rocketmq-core/internal/testing';
 import { temporaryFolder } from '../../../rocketmq-core/testing/temporary-folder.js';
 import { Gateway } from '../../src/index.js';
 import { RawClient } from './raw-client.js';
+import { OutageLog } from '../../../rocketmq-core/test/kit/outage-log.js';
 
 /** Runs like the system clock, and can skip ahead. */
 class SkippingClock extends SystemClock implements Clock {

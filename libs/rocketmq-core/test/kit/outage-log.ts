@@ -1,4 +1,4 @@
-import { stderrLogger, type Logger } from '../src/runtime/index.js';
+import { stderrLogger, type Logger } from '../../src/runtime/index.js';
 
 /** The logger of a client that is expected to lose its broker. Any other error reaches the console, where it fails the test. */
 export class OutageLog implements Logger {
