@@ -39,6 +39,7 @@ interface Parts<Tx> {
 
 /** Sends messages through a database table: a message is sent if, and only if, the transaction that adds it commits. */
 export class RocketMQOutbox<Tx> {
+  private readonly parts: Parts<Tx>;
   private readonly rowOf: ReturnType<typeof rowMaker>;
 
   constructor(connection: RocketMQConnection, store: Store<Tx>, keepOpen?: KeepOpen<Tx>);
@@ -48,9 +49,10 @@ export class RocketMQOutbox<Tx> {
     private readonly connection: RocketMQConnection,
     private readonly store: Store<Tx>,
     private readonly keepOpen: KeepOpen<Tx> = (_transaction, write) => write,
-    private readonly parts: Parts<Tx> = { destinations: new Destinations(connection) },
+    parts?: Parts<Tx>,
   ) {
     if (new.target === RocketMQOutbox) warnIfUnconnected(connection, 'RocketMQOutbox', 'RocketMQDatabaseModule');
+    this.parts = parts ?? { destinations: new Destinations(connection) };
     this.rowOf = rowMaker(connection);
   }
 
