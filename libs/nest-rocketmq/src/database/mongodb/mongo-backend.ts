@@ -114,7 +114,7 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
     await this.server.ready();
     assertInTransaction(session);
     await this.rows.insert(messages, { [DIRECT]: true, session, readPreference: 'primary' }, false);
-    this.rows.onAppend?.();
+    this.rows.events.emit('append');
   }
 
   async check(): Promise<void> {

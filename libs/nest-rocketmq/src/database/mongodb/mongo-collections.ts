@@ -35,14 +35,15 @@ export class MongoCollections {
 
   /** Creating an index also creates its collection. @throws Error with the commands that create the missing indexes */
   async check(mayCreate: boolean, signal: unknown): Promise<void> {
-    const wanted: [Collection<unknown> | undefined, Document, Partial<typeof TTL>][] = [
+    const wanted: [Collection<unknown> | undefined, Document, Partial<typeof TTL>, isOptional?: true][] = [
       [this.keys, { expiresAt: 1 }, TTL],
       [this.outbox, { isFailed: 1, position: 1 }, {}],
+      [this.outbox, { orderingKey: 1 }, {}, true],
       [this.log, { expiresAt: 1 }, {}],
       [this.sent, { expiresAt: 1 }, TTL],
     ];
     const commands: string[] = [];
-    for (const [collection, key, options] of wanted) {
+    for (const [collection, key, options, isOptional] of wanted) {
       if (collection === undefined) continue;
       const listed = collection.listIndexes({ signal, readPreference: 'primary' }).toArray();
       const found = await listed.catch((error: Error) => (hasCode(error, CODES.namespaceNotFound) ? [] : Promise.reject(error)));
@@ -50,7 +51,8 @@ export class MongoCollections {
       if (found.some((index) => JSON.stringify(index.key) === keyText && index.expireAfterSeconds === options.expireAfterSeconds)) continue;
       // `createIndex` takes the write concern in a different argument since version 8 of the driver.
       if (mayCreate) await collection.createIndexes([{ key, ...options }], { writeConcern: { w: 'majority' } });
-      else commands.push(`db.getCollection("${collection.collectionName}").createIndex(${keyText}, ${JSON.stringify(options)})`);
+      else if (isOptional !== true)
+        commands.push(`db.getCollection("${collection.collectionName}").createIndex(${keyText}, ${JSON.stringify(options)})`);
     }
     if (commands.length > 0)
       throw new Error(

@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { InvalidInput, type Clock } from 'rocketmq-core/client';
 import { HELD_FIRST, heldDueBelow, heldUntil } from '../outbox/held-positions.js';
+import { OutboxEvents } from '../outbox/outbox-events.js';
 import { outboxStateOf, OVERDUE_SECONDS, type OutboxCounts } from '../outbox/outbox-state.js';
 import {
   BATCH_KEY_PREFIX,
@@ -10,6 +11,7 @@ import {
   type OutboxAttributes,
   type OutboxMessage,
   type OutboxUpkeep,
+  type WaitingRanges,
 } from '../outbox/outbox-store.js';
 import type { BatchStore, RowsLease } from '../outbox/relay-store.js';
 import type { OutboxScope, OutboxState } from '../../supervision/supervised-store.js';
@@ -44,8 +46,7 @@ export function assertInTransaction(session: unknown): void {
 
 /** Adds messages to the outbox collection, leases it to one relay at a time, and reports on it. */
 export class MongoOutbox implements BatchStore, OutboxUpkeep {
-  onAppend: (() => void) | undefined;
-  onCommit: (() => void) | undefined;
+  readonly events = new OutboxEvents();
   private readonly owner = randomUUID();
   private lastBatch: MongoRelayRows | undefined;
 
@@ -111,11 +112,14 @@ export class MongoOutbox implements BatchStore, OutboxUpkeep {
     return (await server.run((options) => rows.aggregate(pipeline, options).toArray(), UPKEEP_TIMEOUT_MS)).map(({ _id }) => _id);
   }
 
-  async lastWaiting(scope: OutboxScope, orderingKey: string, upTo: number): Promise<number | undefined> {
+  async waitingRanges(scope: OutboxScope, keys: readonly string[]): Promise<WaitingRanges> {
     const { server, rows } = this.parts;
-    const filter = { ...WAITING, position: { $gt: 0, $lte: upTo }, orderingKey, ...ownRows(scope) };
-    const last = { ...LOCAL, sort: { position: -1 }, projection: { position: 1 } };
-    return (await server.run((options) => rows.findOne(filter, { ...options, ...last })))?.position;
+    const $match = { ...WAITING, orderingKey: { $in: keys }, ...ownRows(scope) };
+    const $group = { _id: '$orderingKey', first: { $min: '$position' }, last: { $max: '$position' } };
+    const found = await server.run((options) =>
+      rows.aggregate<{ _id: string; first: number; last: number }>([{ $match }, { $group }], { ...options, ...LOCAL }).toArray(),
+    );
+    return new Map(found.map(({ _id, first, last }) => [_id, { first: Number(first), last: Number(last) }]));
   }
 
   async backlog(scope: OutboxScope): Promise<OutboxState> {

@@ -155,7 +155,8 @@ export class MongoRelayRows implements RelayRows {
 
   private note(row: ScannedRow): OutboxEntry {
     const { _id: id, position, topic, orderingKey, shardingKey, size, waitMs, body } = row;
-    const flags = { isForeign: !row.isOwn, isTried: typeof row.lastError === 'string', mayBeDelayed: row.isDelayed };
+    const isTried = typeof row.lastError === 'string';
+    const flags = { isForeign: !row.isOwn, isTried, isReserved: !isTried && waitMs > 0, mayBeDelayed: row.isDelayed };
     const entry = { id, position, topic, orderingKey, shardingKey: orderingKey ?? shardingKey, size, waitMs, ...flags };
     if (body === undefined) return entry;
     const attributes = { ...(JSON.parse(row.attributes) as OutboxAttributes), ...(shardingKey !== undefined && { shardingKey }) };

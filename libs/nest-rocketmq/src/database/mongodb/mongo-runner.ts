@@ -167,7 +167,7 @@ export class MongoRunner extends BufferedUnitOfWork<Level> implements UnitOfWork
       transaction.hasSentCommit = true;
       await remote.commit(connectionTimeoutMs);
       state.confirmCommit();
-      if (messages.length > 0) outbox.onCommit?.();
+      if (messages.length > 0) outbox.events.emit('commit');
       return result;
     } catch (error) {
       // Whether or not the commit has succeeded, the key makes it safe to deliver the message again at once.

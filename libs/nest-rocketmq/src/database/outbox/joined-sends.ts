@@ -9,6 +9,7 @@ import { listenerWarnings } from '../../listener/listener-warnings.js';
 import { messageIdOf } from '../../listener/message-ids.js';
 import type { Destinations } from './destinations.js';
 import { withExcusedRejection } from '../../common/excused-rejection.js';
+import type { OrderedSends } from './ordered-sends.js';
 import type { OrderedTopics } from './ordered-topics.js';
 import { BATCH_KEY_PREFIX, type OutboxMessage } from './outbox-store.js';
 import { rowMaker } from './stored-message.js';
@@ -29,6 +30,7 @@ interface Parts {
   readonly outbox: Outbox;
   /** Undefined in the stand-in database, whose commits wait for the relay. */
   readonly topics?: OrderedTopics;
+  readonly ordered?: OrderedSends | undefined;
 }
 
 const DISCARDED =
@@ -100,22 +102,26 @@ export class JoinedSends implements ManagedScope {
   }
 
   /** Returns the store for the messages of one call. */
-  storeOf(transaction: OpenTransaction | undefined, append: Append): StoreMessages {
+  private storeOf(transaction: OpenTransaction, append: Append): StoreMessages {
     const sequence = (this.lastSequence += 1);
     const add: StoreMessages['add'] = async (messages) => {
       if (messages.some(({ options }) => options.selector !== undefined)) refuse(transaction, SELECTOR);
       const rows = this.rowsOf(messages);
+      for (const { orderingKey } of rows) {
+        const earlier = orderingKey === undefined ? undefined : this.parts.ordered?.departureOf(orderingKey);
+        if (earlier !== undefined) void transaction.keepOpen(earlier);
+      }
       await append(rows, sequence).catch((error: unknown) => {
         // Usually nobody looks at the result of `emit`, and the writes must not commit without their message.
-        if (!isInvalidInput(error) && !isRolledBack(error)) transaction?.fail(error);
+        if (!isInvalidInput(error) && !isRolledBack(error)) transaction.fail(error);
         throw error;
       });
       return rows.map((row) => this.resultOf(row));
     };
     const keepOrder = (topic: string) => {
       // Only the commit waits, so that the waits for several topics overlap with each other and with the work.
-      const notice = transaction && this.parts.topics?.add(topic);
-      if (notice !== undefined) void transaction?.keepOpen(notice);
+      const notice = this.parts.topics?.add(topic);
+      if (notice !== undefined) void transaction.keepOpen(notice);
     };
     return { transaction, add, keepOrder };
   }

@@ -1,139 +1,198 @@
-import { SendFailed, type SendOptions } from 'rocketmq-core/client';
+import { setImmediate } from 'node:timers/promises';
+import type { Logger } from 'rocketmq-core/client';
 import { isPromise } from 'rocketmq-core/internal/base';
 import { detached, sleep, SystemClock, within } from 'rocketmq-core/internal/runtime';
-import { DatabaseUnavailableError, isOutage } from '../../supervision/driver-errors.js';
 import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
-import type { Patience, SendOrder, SendRoute } from '../../connection/send-route.js';
+import { MissedTurn, type KeyedSend, type SendOrder } from '../../connection/send-route.js';
 import { sendsAtOnce } from '../../connection/send-scope.js';
+import { causeText } from '../../supervision/driver-errors.js';
 import type { Destinations } from './destinations.js';
-import type { JoinedSends } from './joined-sends.js';
 import type { OrderedTopics } from './ordered-topics.js';
-import type { OutboxMessage } from './outbox-store.js';
+import type { OutboxEvents } from './outbox-events.js';
+import type { WaitingRanges } from './outbox-store.js';
 
-/** PostgreSQL locks up to this many keys one by one. */
-const CALLS_PER_TRANSACTION = 64;
 const SEND_TIMEOUT_MS = 3000;
 const FIRST_LOOK_MS = 5;
 const LAST_LOOK_MS = 160;
-const RETRY_MS = 500;
+/** The relay is prompted for the calls that have waited this long, and at most at this interval. */
+const [PROMPT_AFTER_MS, PROMPT_INTERVAL_MS] = [50, 1000];
+/** A transaction has to commit even while the brokers are away. */
+const COMMIT_WAIT_MS = 500;
 /** As many as may wait for a broker. */
 const PATIENT_CALLS_MAX = 20_000;
 
 interface Parts {
   readonly destinations: Destinations;
   readonly topics: OrderedTopics;
-  readonly sends: JoinedSends;
-  /** @throws InvalidInput for a message that would make `insert` fail */
-  readonly assertStorable?: ((message: OutboxMessage) => void) | undefined;
-  /** Stores the messages in a transaction of their own. */
-  readonly insert: (messages: readonly OutboxMessage[]) => Promise<unknown>;
+  readonly events: OutboxEvents;
+  readonly logger: Logger;
   /** Whether the transaction of the calling code keeps the relay from running. */
   readonly isBlocked: () => boolean;
-  /** The position of the last message with the key that waits at or before the given position. */
-  readonly lastWaiting: (key: string, upTo: number) => Promise<number | undefined>;
+  readonly waitingRanges: (keys: readonly string[]) => Promise<WaitingRanges | undefined>;
 }
 
 interface Call {
-  readonly messages: readonly OutboxMessage[];
-  /** Whether the call may still wait for the end of an outage, because nobody would see its failure. */
-  readonly isPatient: () => boolean;
-  readonly settle: (written: Promise<unknown>) => void;
+  readonly kind: string;
+  readonly keys: readonly string[];
+  readonly startMs: number;
+  /** What the first look has found. Messages that are added later do not prolong the wait. */
+  earlier?: WaitingRanges;
+  readonly leave: () => void;
 }
 
-/** Keeps the sends outside transactions behind the messages with their sharding key that wait in the outbox. */
+const ignore = () => undefined;
+
+const isBehind = ({ keys, earlier }: Call, now: WaitingRanges): boolean =>
+  keys.some((key) => (now.get(key)?.first ?? Infinity) <= (earlier?.get(key)?.last ?? 0));
+
+/** Lets a send outside a transaction wait until the outbox has sent the earlier messages with its sharding key. */
 export class OrderedSends implements SendOrder<RocketMQConnection> {
   private readonly clock = new SystemClock();
   private readonly reached = new WeakMap<RocketMQConnection, boolean>();
-  private readonly running = new Set<Promise<unknown>>();
-  private readonly queue: Call[] = [];
-  private writing: Promise<void> | undefined;
+  /** In the order in which they would have reached the producer. */
+  private readonly calls = new Set<Call>();
+  /** The turn of the last call of each key. */
+  private readonly lastTurns = new Map<string, Promise<unknown>>();
+  private looking: Promise<void> | undefined;
+  private hasNews = false;
+  private promptedAtMs = -Infinity;
+  private wake: (() => void) | undefined;
+  /** Why the last look has failed. */
+  private failure: unknown;
   private isStopping = false;
   private hasStopped = false;
 
   constructor(private readonly parts: Parts) {}
 
-  routeOf(sender: RocketMQConnection, topic: string, patience: Patience | undefined): SendRoute<RocketMQConnection> | undefined {
-    const isOrdered = this.isOrdered(sender, topic);
-    if (isOrdered === false) return undefined;
-    return {
-      join: (_, joined, alone) => {
-        const store = () => joined(this.parts.sends.storeOf(undefined, (messages) => this.enqueue(messages, patience)));
-        const sent = isPromise(isOrdered) ? Promise.resolve(isOrdered).then((is) => (is ? store() : alone())) : store();
-        this.running.add(sent);
-        return sender.track(sent).finally(() => this.running.delete(sent));
-      },
-    };
+  inTurn<T>(sender: RocketMQConnection, keyed: KeyedSend, send: (timeoutMs: number | undefined) => Promise<T>): Promise<T> {
+    const isOrdered = this.isOrdered(sender, keyed.topic);
+    const run = (is: boolean) => (is ? this.turnOf(sender, keyed).then(send) : send(keyed.timeoutMs));
+    if (isOrdered === false) return run(false);
+    return sender.track(isPromise(isOrdered) ? Promise.resolve(isOrdered).then(run) : run(true));
   }
 
-  turnOf(sender: RocketMQConnection, topic: string, key: string, options: SendOptions): Promise<void> | undefined {
-    const isOrdered = !this.parts.isBlocked() && this.isOrdered(sender, topic);
-    if (isOrdered === false) return undefined;
-    const { signal, timeoutMs = sender.options.producer?.sendMsgTimeoutMs ?? SEND_TIMEOUT_MS } = options;
-    const ended = new AbortController();
-    const wait = async () => {
-      if (await isOrdered) await detached(() => this.drained(key, ended.signal));
-    };
-    return within(wait(), { clock: this.clock, timeoutMs, signal, TimeoutError: DatabaseUnavailableError })
-      .catch((cause: unknown) => {
-        const text =
-          `the message was not sent, because earlier ones with its sharding key may still wait in the outbox for ${topic}. ` +
-          'Raise timeoutMs, or send it in database.outside() if it may overtake them';
-        throw new SendFailed(text, { reason: signal?.aborted === true ? 'aborted' : 'timeout', outcome: 'failed', attempts: 0, cause });
-      })
-      .finally(() => ended.abort());
+  /** Lets a commit wait for the sends with its key that nobody has awaited, because the relay would overtake them. */
+  departureOf(key: string): Promise<void> | undefined {
+    const turn = this.lastTurns.get(key);
+    return turn && within(turn, { clock: this.clock, timeoutMs: COMMIT_WAIT_MS }).then(ignore, ignore);
   }
 
-  /** Resolves when the running sends are in the outbox, where the relay finds them before it stops. */
+  /** Resolves when no send waits any longer, which needs the relay. */
   async stop(): Promise<void> {
     this.isStopping = true;
-    while (this.running.size > 0) await Promise.allSettled(this.running);
+    while (this.calls.size > 0) await sleep(this.clock, FIRST_LOOK_MS);
     this.hasStopped = true;
     await this.parts.topics.stop();
   }
 
+  /** Looks again without a pause, because there is a new call, or the relay of this process may have deleted rows. */
+  private readonly lookNow = (): void => {
+    this.hasNews = true;
+    this.wake?.();
+    this.looking ??= detached(() => this.look());
+  };
+
   private isOrdered(sender: RocketMQConnection, topic: string): boolean | Promise<boolean> {
     if (!this.reached.has(sender)) this.reached.set(sender, this.parts.destinations.reaches(sender));
-    return !this.hasStopped && this.reached.get(sender) === true && !sendsAtOnce() && this.parts.topics.has(topic);
+    const { isBlocked, topics } = this.parts;
+    return !this.hasStopped && this.reached.get(sender) === true && !sendsAtOnce() && !isBlocked() && topics.has(topic);
   }
 
-  /** Messages that are added later do not prolong the wait. */
-  private async drained(key: string, signal: AbortSignal): Promise<void> {
-    await Promise.allSettled(this.running);
-    let last = await this.parts.lastWaiting(key, Number.MAX_SAFE_INTEGER);
-    for (let delayMs = FIRST_LOOK_MS; last !== undefined; delayMs = Math.min(2 * delayMs, LAST_LOOK_MS)) {
-      await sleep(this.clock, delayMs, signal);
-      last = await this.parts.lastWaiting(key, last);
+  /** A send waits for the outbox as long as it would wait for a broker. @returns what is left of its own time limit */
+  private turnOf(sender: RocketMQConnection, { kind, topic, keys, timeoutMs, signal, patience }: KeyedSend): Promise<number | undefined> {
+    const { clock, calls, lastTurns } = this;
+    const { sendMsgTimeoutMs = SEND_TIMEOUT_MS, waitForBrokerMs = 0 } = sender.producerOptions;
+    // The producer refuses these.
+    if (signal?.aborted === true || !((timeoutMs ?? 1) > 0)) return Promise.resolve(timeoutMs);
+    const startMs = clock.monotonic();
+    const { promise, resolve, reject } = Promise.withResolvers<number | undefined>();
+    const end = () => {
+      calls.delete(call);
+      for (const key of keys) if (lastTurns.get(key) === promise) lastTurns.delete(key);
+      timer.cancel();
+      signal?.removeEventListener('abort', abort);
+    };
+    const abort = () => (end(), reject(new MissedTurn('the send was aborted', 'aborted', signal?.reason)));
+    const expire = () => {
+      const isUnobserved = patience?.isObserved() === false;
+      const mayWait = timeoutMs === undefined && !this.isStopping && !sender.isEnding && calls.size <= PATIENT_CALLS_MAX;
+      const leftMs = startMs + (isUnobserved ? patience.waitMs : waitForBrokerMs) - clock.monotonic();
+      if (mayWait && leftMs > 0) return void (timer = clock.after(Math.min(leftMs, sendMsgTimeoutMs), expire));
+      end();
+      const obstacle = this.obstacleOf(call, topic);
+      const remedy = 'Raise timeoutMs, or send it in database.outside() if it may overtake the outbox';
+      if (!isUnobserved) return reject(new MissedTurn(`the message was not sent, because ${obstacle}. ${remedy}`, 'timeout', this.failure));
+      // Nobody could repeat this send, and a certain loss is worse than a possible change of the order.
+      this.parts.logger.log('warn', `an event without a subscriber leaves although ${obstacle}, so it may arrive out of order`);
+      resolve(timeoutMs);
+    };
+    const leave = () => (end(), resolve(timeoutMs && Math.max(1, Math.ceil(startMs + timeoutMs - clock.monotonic()))));
+    const call: Call = { kind, keys, startMs, leave };
+    let timer = clock.after(timeoutMs ?? sendMsgTimeoutMs, expire);
+    signal?.addEventListener('abort', abort);
+    calls.add(call);
+    for (const key of keys) lastTurns.set(key, promise);
+    this.lookNow();
+    return promise;
+  }
+
+  private obstacleOf({ earlier }: Call, topic: string): string {
+    const { failure } = this;
+    if (earlier !== undefined && failure === undefined) return `earlier messages with its sharding key wait in the outbox for ${topic}`;
+    const cause = failure === undefined ? 'no response' : causeText(failure);
+    return `the database has not said whether earlier messages with its sharding key wait in the outbox for ${topic} (${cause})`;
+  }
+
+  /** One statement runs at a time, for all waiting calls. It takes no locks. */
+  private async look(): Promise<void> {
+    this.parts.events.on('batch', this.lookNow);
+    // The calls of one tick share the first statement.
+    await Promise.resolve();
+    for (let delayMs = FIRST_LOOK_MS; this.calls.size > 0;) {
+      this.hasNews = false;
+      // A call that is made during the statement may follow a commit which the statement does not see.
+      const calls = [...this.calls];
+      try {
+        const ranges = (await this.parts.waitingRanges([...new Set(calls.flatMap(({ keys }) => keys))])) as WaitingRanges;
+        this.failure = undefined;
+        await this.release(calls, ranges);
+        this.prompt(calls, ranges);
+      } catch (error) {
+        this.failure = error;
+      }
+      if (this.hasNews || this.calls.size === 0) continue;
+      const paused = Promise.withResolvers<void>();
+      const timer = this.clock.after(delayMs, (this.wake = paused.resolve));
+      await paused.promise;
+      timer.cancel();
+      delayMs = this.hasNews ? FIRST_LOOK_MS : Math.min(2 * delayMs, LAST_LOOK_MS);
     }
+    this.parts.events.off('batch', this.lookNow);
+    this.looking = undefined;
   }
 
-  /** One transaction runs at a time. That keeps the order of the calls, and lets concurrent ones share a commit and a connection. */
-  private async enqueue(messages: readonly OutboxMessage[], patience: Patience | undefined): Promise<void> {
-    for (const message of messages) this.parts.assertStorable?.(message);
-    const endMs = this.clock.monotonic() + (patience?.waitMs ?? 0);
-    const isPatient = () => patience?.isObserved() === false && !this.isStopping && this.clock.monotonic() < endMs;
-    await new Promise((settle) => {
-      this.queue.push({ messages, isPatient, settle });
-      this.writing ??= detached(() => this.write());
-    });
+  /** After an outage, the relay may pause for a minute. Its next poll may also be far away if another process has added the rows. */
+  private prompt(calls: readonly Call[], ranges: WaitingRanges): void {
+    const nowMs = this.clock.monotonic();
+    const isOverdue = (call: Call) => this.calls.has(call) && nowMs >= call.startMs + PROMPT_AFTER_MS;
+    if (nowMs < this.promptedAtMs + PROMPT_INTERVAL_MS || !calls.some(isOverdue)) return;
+    this.promptedAtMs = nowMs;
+    this.parts.events.emit('wait', ranges);
   }
 
-  private async write(): Promise<void> {
-    while (this.queue.length > 0) {
-      const calls = this.queue.splice(0, CALLS_PER_TRANSACTION);
-      const written = this.parts.insert(calls.flatMap(({ messages }) => messages));
-      const error = await written.then(
-        () => undefined,
-        (thrown: unknown) => thrown,
-      );
-      // A transaction that has lost its connection may have committed, so it is not repeated.
-      if (!(error instanceof DatabaseUnavailableError)) for (const { settle } of calls.splice(0)) settle(written);
-      if (error === undefined || !isOutage(error)) continue;
-      // Otherwise, each further group would wait for the database in its turn.
-      for (const call of [...calls, ...this.queue.splice(0)])
-        if (call.isPatient() && this.queue.length < PATIENT_CALLS_MAX) this.queue.push(call);
-        else call.settle(written);
-      if (this.queue.length > 0) await sleep(this.clock, RETRY_MS);
+  private async release(calls: readonly Call[], now: WaitingRanges): Promise<void> {
+    // A batch may wait for one of its keys, and then holds back the later calls with the others.
+    const held = new Set<string>();
+    const kinds = new Map<string, string>();
+    for (const call of calls) {
+      const { kind, keys } = call;
+      // The methods of the producer differ in the number of microtasks before they write.
+      if (keys.some((key) => (kinds.get(key) ?? kind) !== kind)) await setImmediate().then(() => kinds.clear());
+      if (!this.calls.has(call)) continue;
+      call.earlier ??= now;
+      const isFree = !isBehind(call, now) && !keys.some((key) => held.has(key));
+      for (const key of keys) void (isFree ? kinds.set(key, kind) : held.add(key));
+      if (isFree) call.leave();
     }
-    this.writing = undefined;
   }
 }

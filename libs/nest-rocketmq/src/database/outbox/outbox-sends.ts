@@ -9,7 +9,7 @@ import { JoinedSends, type Append, type Outbox } from './joined-sends.js';
 import { MissingRelay } from './missing-relay.js';
 import { OrderedSends } from './ordered-sends.js';
 import { OrderedTopics, type TopicMarks } from './ordered-topics.js';
-import type { OutboxMessage, OutboxUpkeep, WithRows } from './outbox-store.js';
+import type { OutboxUpkeep, WithRows } from './outbox-store.js';
 import type { RelayOptions } from './relay-loop.js';
 import type { BatchStore } from './relay-store.js';
 
@@ -18,9 +18,7 @@ interface Parts {
   readonly destinations: Destinations;
   readonly transactions: UnitOfWork;
   readonly outbox: Outbox & {
-    assertStorable?(message: OutboxMessage): void;
-    /** A database in which the application can hold all connections has these two. */
-    appendAlone?(messages: readonly OutboxMessage[]): Promise<void>;
+    /** For a database in which the application can hold all connections. */
     readPromptly?<T>(read: (rows: OutboxUpkeep) => Promise<T>): Promise<T | undefined>;
   };
   readonly store: BatchStore;
@@ -31,7 +29,7 @@ interface Parts {
   readonly hasOneConnection?: boolean;
 }
 
-/** Connects the three ways in which an ordinary send reaches the outbox of a real database, and the relay that takes it from there. */
+/** Connects the two ways in which an ordinary send reaches the outbox of a real database, and the relay that takes it from there. */
 export class OutboxSends {
   readonly topics: OrderedTopics;
   /** For the sends in the module's own transactions. */
@@ -50,22 +48,27 @@ export class OutboxSends {
       isShared,
       logger,
     }));
-    const sends = (this.joined = new JoinedSends({ connection, destinations, transactions, outbox, topics }));
     if (parts.relay === false) this.missingRelay = new MissingRelay(() => withRows((rows) => rows.backlog(destinations.scope)), logger);
-    connection.sendOrder = this.ordered = new OrderedSends({
+    const ordered = new OrderedSends({
+      events: parts.store.events,
       destinations,
       topics,
-      sends,
-      assertStorable: (message) => outbox.assertStorable?.(message),
-      insert: async (messages) => {
-        await (outbox.appendAlone?.(messages) ?? transactions.runOrJoin((transaction) => outbox.append(transaction, messages, 0), {}));
-        this.missingRelay?.noteCommit();
-      },
+      logger,
       isBlocked: () => hasOneConnection && scopeOfSend() !== undefined,
-      lastWaiting: (key, upTo) => {
-        const read = (rows: OutboxUpkeep) => rows.lastWaiting(destinations.scope, key, upTo);
+      waitingRanges: (keys) => {
+        const read = (rows: OutboxUpkeep) => rows.waitingRanges(destinations.scope, keys);
         return outbox.readPromptly?.(read) ?? withRows(read);
       },
+    });
+    connection.sendOrder = this.ordered = ordered;
+    // With one connection, a commit would wait for a send that waits for that commit.
+    this.joined = new JoinedSends({
+      connection,
+      destinations,
+      transactions,
+      outbox,
+      topics,
+      ordered: hasOneConnection ? undefined : ordered,
     });
   }
 
@@ -73,7 +76,7 @@ export class OutboxSends {
   following(followed: ApplicationTransaction, append: Append): SendScope {
     const onClose = (isCommitted: boolean) => {
       if (!isCommitted) return;
-      this.parts.store.onCommit?.();
+      this.parts.store.events.emit('commit');
       this.missingRelay?.noteCommit();
     };
     const scope = this.joined.following(followed, (...call) => (followed.onClose(onClose), append(...call)));

@@ -96,12 +96,14 @@ export const BATCH_BYTES = 8 * 1024 * 1024;
 /** The database closes the connection of a relay that is silent for this long, so that a frozen process or a lost host gives up the lock. */
 export const RELAY_IDLE_SECONDS = 60;
 
+/** The positions of the first and the last waiting message of each key that has any. */
+export type WaitingRanges = ReadonlyMap<string, { readonly first: number; readonly last: number }>;
+
 /** What the module and the console need to examine and repair an outbox. */
 export interface OutboxUpkeep {
   /** The topics of the waiting messages that have a sharding key. */
   keyedTopics(): Promise<string[]>;
-  /** The position of the last message with the key that waits at or before the given position. */
-  lastWaiting(scope: OutboxScope, key: string, upTo: number): Promise<number | undefined>;
+  waitingRanges(scope: OutboxScope, keys: readonly string[]): Promise<WaitingRanges>;
   backlog(scope: OutboxScope): Promise<OutboxState>;
   listFailed(scope: OutboxScope, limit: number, after?: number): Promise<FailedOutboxPage>;
   resolve(scope: OutboxScope, ids: readonly string[], action: 'retry' | 'discard', topic?: string): Promise<number>;

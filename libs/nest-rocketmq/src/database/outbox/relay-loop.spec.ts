@@ -2,6 +2,7 @@ import { InvalidInput, type OutgoingMessage } from 'rocketmq-core/client';
 import { FakeClock } from 'rocketmq-core/internal/testing';
 import type { OutboxFailure, OutboxLease, OutboxMessage } from './outbox-store.js';
 import { OutboxRelay, type RelayOptions } from './relay-loop.js';
+import { OutboxEvents } from './outbox-events.js';
 import type { BatchStore } from './relay-store.js';
 
 interface Row extends OutboxMessage {
@@ -66,8 +67,7 @@ class MemoryStore {
 
 /** The same table with a lease for each batch. */
 class BatchTable implements BatchStore {
-  onAppend: (() => void) | undefined;
-  onCommit: (() => void) | undefined;
+  readonly events = new OutboxEvents();
   batches = 0;
   isDown = false;
 
@@ -198,12 +198,12 @@ describe('OutboxRelay', () => {
 
     async function commit(id: string): Promise<void> {
       store.add(id);
-      table.onCommit?.();
+      table.events.emit('commit');
       await clock.advance(30);
     }
 
     it('reads the table only once for a commit that it has observed', async () => {
-      table.onAppend?.();
+      table.events.emit('append');
       await clock.advance(1000);
       table.batches = 0;
       await commit('1');
@@ -225,7 +225,7 @@ describe('OutboxRelay', () => {
     });
 
     it('keeps looking for a commit that it cannot observe while other transactions commit', async () => {
-      table.onAppend?.();
+      table.events.emit('append');
       await commit('1');
       store.add('2');
       await clock.advance(40);

@@ -40,7 +40,7 @@ export interface RelayParts {
   readonly destinations?: readonly string[] | undefined;
   /** @internal */
   readonly orderedNamespace?: string | undefined;
-  /** Completes the sends that are on their way to the outbox. @internal */
+  /** Completes the sends that wait for the outbox. @internal */
   readonly beforeStop?: (() => Promise<void>) | undefined;
 }
 
@@ -104,11 +104,15 @@ export class OutboxRelay {
       nextWork: () => this.nextDueAt,
     });
     if ('lease' in store) return;
-    store.onAppend = () => this.lookAfter(FIRST_LOOK_MS);
-    store.onCommit = () => {
+    store.events.on('append', () => this.lookAfter(FIRST_LOOK_MS));
+    store.events.on('commit', () => {
       this.hasJoinedSends = true;
       this.wake();
-    };
+    });
+    store.events.on('wait', (ranges) => {
+      this.routed.prompt(ranges);
+      this.wake();
+    });
   }
 
   /** Whether this relay has the lease. */
@@ -203,6 +207,7 @@ export class OutboxRelay {
   /** @returns whether more messages may be due, or undefined while another relay has the lease */
   private async runBatch(): Promise<boolean | undefined> {
     const { schedule } = this.routed;
+    const { store } = this.parts;
     // A failed check only leaves the position where it is. If the database is down, the batch reports that.
     if (schedule.settled.isCheckDue) await this.withRows((rows) => schedule.settled.check(rows)).catch(() => undefined);
     const hasMore = await this.withLease((lease) => this.sendBatch(lease)).catch((error: unknown) => {
@@ -212,6 +217,7 @@ export class OutboxRelay {
     this.isIncomplete ||= hasMore === undefined;
     if (hasMore === undefined) this.nextDueAt = Infinity;
     else for (const batches of [this.routed, this.due]) batches.onCommitted();
+    if (hasMore !== undefined && !('lease' in store)) store.events.emit('batch');
     return hasMore;
   }
 

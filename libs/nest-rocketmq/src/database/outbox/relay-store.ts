@@ -1,5 +1,6 @@
 // What the relay needs from a store. A store only reads and writes rows; the relay decides which of them to send.
 import type { OutboxScope } from '../../supervision/supervised-store.js';
+import type { OutboxEvents } from './outbox-events.js';
 import type { OutboxLease, OutboxMessage } from './outbox-store.js';
 
 /** A row without its content. */
@@ -18,6 +19,8 @@ export interface OutboxEntry extends Pick<OutboxMessage, 'id' | 'topic' | 'order
   /** Whether it waits for another address in `orderedNamespace`. Such a row only holds back its key. */
   readonly isForeign: boolean;
   readonly isTried: boolean;
+  /** Whether `waitMs` is the reservation of a relay whose send is still running, and not a pause after a failure. */
+  readonly isReserved?: boolean;
   readonly mayBeDelayed: boolean;
 }
 
@@ -77,10 +80,7 @@ export interface RowsLease extends Pick<OutboxLease, 'lost'> {
 
 /** A store whose lease lasts for one batch. */
 export interface BatchStore {
-  /** Set by the relay. Called when this process has added messages, whose transaction is still open. */
-  onAppend: (() => void) | undefined;
-  /** Set by the relay. Called when this process has committed messages. */
-  onCommit?: (() => void) | undefined;
+  readonly events: OutboxEvents;
   /** @returns undefined while another relay has the lease */
   withLease<T>(work: (lease: BatchLease | RowsLease) => Promise<T>): Promise<T | undefined>;
 }

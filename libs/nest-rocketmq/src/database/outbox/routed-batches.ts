@@ -1,6 +1,6 @@
 import { isSendFailed, type Clock, type Logger, type Timer } from 'rocketmq-core/client';
 import type { BatchResult } from './due-batches.js';
-import { BATCH_BYTES } from './outbox-store.js';
+import { BATCH_BYTES, type WaitingRanges } from './outbox-store.js';
 import type { LoadedEntry, OutboxEntry, RelayRows } from './relay-store.js';
 import type { RetryPolicy, Verdict } from './retry-policy.js';
 import { RouteStates, type Route } from './route-states.js';
@@ -50,6 +50,8 @@ export class RoutedBatches {
   /** Results are kept until their batch has committed, so that a table that refuses them causes no duplicates. */
   private uncommitted: Result[] = [];
   private renewal: Timer | undefined;
+  /** The keys whose first row is tried once without its pause, because a send waits for it. */
+  private prompted = new Set<string | undefined>();
 
   constructor(private readonly parts: RoutedParts) {
     const { clock, batchSize, transport } = parts;
@@ -96,6 +98,11 @@ export class RoutedBatches {
     await this.reserve(rows, found);
   }
 
+  prompt(ranges: WaitingRanges): void {
+    this.prompted = new Set(ranges.keys());
+    for (const { first } of ranges.values()) this.schedule.revisit(first);
+  }
+
   onCommitted(): void {
     this.uncommitted = [];
   }
@@ -136,7 +143,9 @@ export class RoutedBatches {
     const knownError = routes.errorOf(route);
     // A delayed message must not hold back its key, so it fails at once and thereby leaves the order.
     const mustLeave = entry.mayBeDelayed && entry.orderingKey !== undefined && !entry.isTried;
-    if (knownError !== undefined && !mustLeave) routes.addWaiting(route, entry, isFirst);
+    const isPrompted = this.prompted.delete(entry.orderingKey) && isFirst && entry.isReserved !== true && !busy.has(route.name);
+    if (isPrompted && !mustLeave) plans.set(entry.id, { route, isProbe: knownError !== undefined });
+    else if (knownError !== undefined && !mustLeave) routes.addWaiting(route, entry, isFirst);
     else if (entry.waitMs > 0) this.schedule.retryIn(entry.waitMs, entry.position);
     else if (knownError === undefined && busy.has(route.name)) this.waitFor(route, entry);
     else plans.set(entry.id, { route, isProbe: false, knownError });

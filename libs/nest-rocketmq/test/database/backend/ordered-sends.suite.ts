@@ -11,6 +11,9 @@ import {
   RocketMQOutbox,
   RocketMQRecord,
   RocketMQTemplate,
+  type RelayOptions,
+  type RocketMQConnectionOptions,
+  type SendInterceptor,
 } from '../../../src/index.js';
 import type { RocketMQTesting } from '../../../testing/index.js';
 
@@ -21,24 +24,28 @@ interface Stage {
 }
 
 interface Database {
-  readonly module: (relay: false | undefined) => DynamicModule;
+  readonly module: (relay: RelayOptions | false) => DynamicModule;
+  /** Runs the work in a transaction of the database library alone. */
+  readonly inApplicationTransaction: (work: () => Promise<unknown>) => Promise<unknown>;
   /** Leaves the rows of the outbox as a release without marks has stored them. */
   readonly deleteMarks: () => Promise<unknown>;
   readonly whileDown: (work: () => Promise<unknown>) => Promise<unknown>;
 }
 
+type Options = RocketMQConnectionOptions & { readonly hasRelay?: boolean; readonly relay?: RelayOptions | false };
+
 const KEY = { shardingKey: 'order-1' };
 const PATIENT = { ...KEY, timeoutMs: 60_000 };
 
-export function orderedSends(stage: Stage, { module, deleteMarks, whileDown }: Database): void {
+export function orderedSends(stage: Stage, { module, inApplicationTransaction, deleteMarks, whileDown }: Database): void {
   const apps: INestApplicationContext[] = [];
 
   /** Without the testing module, which knows that no other process exists. */
-  async function start({ hasRelay = false } = {}) {
+  async function start({ hasRelay = false, relay = hasRelay ? {} : false, ...options }: Options = {}) {
     const { namesrvAddr } = stage.testing;
     const events = new RocketMQClient({ namesrvAddr });
     @Module({
-      imports: [RocketMQModule.forRoot({ namesrvAddr, producer: { group: 'shop' } }), module(hasRelay ? undefined : false)],
+      imports: [RocketMQModule.forRoot({ namesrvAddr, producer: { group: 'shop' }, ...options }), module(relay)],
       providers: [{ provide: 'shop', useValue: { events, onApplicationShutdown: () => events.close() } }],
     })
     class App {}
@@ -47,7 +54,7 @@ export function orderedSends(stage: Stage, { module, deleteMarks, whileDown }: D
     const app = await NestFactory.createApplicationContext(App, { logger: { log: () => undefined, warn, error: warn } });
     apps.push(app);
     const [template, database] = [app.get(RocketMQTemplate), app.get<RocketMQDatabase>(RocketMQDatabase)];
-    const send = (payload: number) => template.send(stage.topic, payload, KEY);
+    const send = (payload: number) => template.send(stage.topic, payload, PATIENT);
     const place = (payload: number) => database.transaction(() => send(payload));
     return { app, template, database, events, warnings, send, place };
   }
@@ -61,17 +68,43 @@ export function orderedSends(stage: Stage, { module, deleteMarks, whileDown }: D
   describe('a send with a sharding key outside a transaction', () => {
     afterEach(() => Promise.all(apps.splice(0).map((app) => app.close())));
 
-    it('stays behind the outbox with every method, in a commit hook, and from a client with its own connection', async () => {
-      const { template, database, events, send } = await start();
+    it('waits for the outbox with every method, keeps the order of calls that nobody awaits, and then gets an offset', async () => {
+      const { template, events, send, place } = await start();
       const { topic } = stage;
-      await database.transaction(() => send(1).then(() => database.afterCommit(() => send(2))));
-      await Promise.all([send(3), send(4)]);
-      await template.sendOneway(topic, 5, KEY);
-      await template.sendBatch(topic, [new RocketMQRecord(6, KEY)]);
-      await lastValueFrom(events.emit(topic, new RocketMQRecord(7, KEY)));
-      expect(await published(0)).toEqual([]);
+      await place(1);
+      const waiting = [send(2), template.sendOneway(topic, 3, PATIENT), send(4)];
+      const others = [
+        template.sendBatch(topic, [new RocketMQRecord(5, KEY)], { timeoutMs: 60_000 }),
+        lastValueFrom(events.emit(topic, new RocketMQRecord(5, PATIENT))),
+      ];
+      await template.send(topic, 9, { ...PATIENT, shardingKey: 'another' });
+      expect(await published(0)).toEqual([9]);
       await start({ hasRelay: true });
-      expect(await published(7)).toEqual([1, 2, 3, 4, 5, 6, 7]);
+      await Promise.all([...waiting, ...others]);
+      expect((await waiting[0])?.queueOffset).toBeGreaterThan(0);
+      expect((await published(7)).filter((value) => value !== 9)).toEqual([1, 2, 3, 4, 5, 5]);
+    });
+
+    it('fails without having been sent when its time is up or its signal fires, and waits for as long as waitForBrokerMs allows', async () => {
+      const { template, place } = await start({ waitForBrokerMs: 60_000, producer: { group: 'shop', sendMsgTimeoutMs: 1000 } });
+      const send = (payload: number, limits: object) => template.send(stage.topic, payload, { ...KEY, ...limits });
+      await place(1);
+      const patient = send(2, {});
+      await expect(send(0, { signal: AbortSignal.timeout(10) })).rejects.toMatchObject({ reason: 'aborted', outcome: 'failed' });
+      await expect(send(0, { timeoutMs: 1200 })).rejects.toMatchObject({ reason: 'timeout', outcome: 'failed' });
+      await start({ hasRelay: true });
+      await patient;
+      expect(await published(2)).toEqual([1, 2]);
+    });
+
+    it('makes the relay retry an earlier message before its pause has ended', async () => {
+      let attempts = 0;
+      const sendInterceptors: SendInterceptor[] = [(_, next) => ((attempts += 1) === 1 ? Promise.reject(new Error('not now')) : next())];
+      const { app, database, send } = await start({ relay: { backoffMs: 3_600_000, backoffMaxMs: 3_600_000 }, sendInterceptors });
+      await database.transaction((tx) => app.get<RocketMQOutbox<unknown>>(RocketMQOutbox).add(tx, stage.topic, 1, KEY));
+      await eventually(() => attempts > 0);
+      await send(2);
+      expect(await published(2)).toEqual([1, 2]);
     });
 
     it('waits for the outbox if it is a request or a transactional message, and fails when its time is up', async () => {
@@ -94,8 +127,7 @@ export function orderedSends(stage: Stage, { module, deleteMarks, whileDown }: D
       const [first, second] = [await start(), await start()];
       await second.send(1);
       await first.database.transaction((tx) => first.app.get<RocketMQOutbox<unknown>>(RocketMQOutbox).add(tx, stage.topic, 2, KEY));
-      await second.send(3);
-      await start({ hasRelay: true });
+      await Promise.all([second.send(3), start({ hasRelay: true })]);
       expect(await published(3)).toEqual([1, 2, 3]);
     });
 
@@ -104,8 +136,7 @@ export function orderedSends(stage: Stage, { module, deleteMarks, whileDown }: D
       await earlier.place(1);
       await earlier.app.close();
       if (!isMarked) await deleteMarks();
-      await (await start()).send(2);
-      await start({ hasRelay: true });
+      await Promise.all([(await start()).send(2), start({ hasRelay: true })]);
       expect(await published(2)).toEqual([1, 2]);
     });
 
@@ -120,12 +151,12 @@ export function orderedSends(stage: Stage, { module, deleteMarks, whileDown }: D
     });
 
     it('is logged if it fails in an outage and nobody awaits it, whereas an event without a subscriber waits for the database', async () => {
-      const { events, send, place, warnings } = await start();
+      const { events, template, place, warnings } = await start();
       await place(1);
       await events.connect();
       await whileDown(async () => {
         events.emit(stage.topic, new RocketMQRecord(2, KEY));
-        void send(0);
+        void template.send(stage.topic, 0, KEY);
         await expect(lastValueFrom(events.emit(stage.topic, new RocketMQRecord(0, KEY)))).rejects.toThrow();
         await eventually(() => warnings.some((text) => text.includes('await it to handle the error')));
       });
@@ -141,14 +172,16 @@ export function orderedSends(stage: Stage, { module, deleteMarks, whileDown }: D
       expect([await published(0), warnings]).toEqual([[1, 2, 3], []]);
     });
 
-    it.each([true, false])('is reported at the shutdown with relay: false unless another process has a relay (%s)', async (hasOther) => {
-      if (hasOther) await start({ hasRelay: true });
-      const { app, send, place, warnings } = await start();
-      await place(1);
-      await send(2);
-      if (hasOther) await published(2);
-      await app.close();
-      expect(warnings).toEqual(hasOther ? [] : [expect.stringContaining('because it has relay: false')]);
-    });
+    it.each([true, false])(
+      'has its outbox reported at the shutdown with relay: false unless another process has a relay (%s)',
+      async (hasOther) => {
+        if (hasOther) await start({ hasRelay: true });
+        const { app, send, warnings } = await start();
+        await inApplicationTransaction(() => send(1));
+        if (hasOther) await published(1);
+        await app.close();
+        expect(warnings).toEqual(hasOther ? [] : [expect.stringContaining('because it has relay: false')]);
+      },
+    );
   });
 }

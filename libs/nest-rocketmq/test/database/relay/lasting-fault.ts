@@ -2,6 +2,7 @@
 import { SendFailed } from 'rocketmq-core/client';
 import { FakeClock, SeededRandom } from 'rocketmq-core/internal/testing';
 import { OutboxRelay, type RelayParts } from '../../../src/database/outbox/relay-loop.js';
+import type { BatchStore } from '../../../src/database/outbox/relay-store.js';
 import type { RelayedMessage, RelayTransport } from '../../../src/database/outbox/row-sender.js';
 import { SimulatedTable } from './simulated-table.js';
 
@@ -52,7 +53,7 @@ export class LastingFault {
       const key = random.below(5) === 0 ? undefined : random.below(KEYS);
       const topic = (key ?? 0) < 6 && random.below(3) === 0 ? 'mails' : 'orders';
       const isLate = clock.monotonic() > 3000 && random.below(20) === 0;
-      this.add(topic, key?.toString(), isLate ? random.below(5000) : 0, processes[random.below(2)]?.store.onCommit);
+      this.add(topic, key?.toString(), isLate ? random.below(5000) : 0, processes[random.below(2)]?.store);
       await clock.advance(random.below(3) * random.below(120));
     }
     return processes;
@@ -86,7 +87,7 @@ export class LastingFault {
   }
 
   /** A transaction holds the lock on its key until it commits. Another one with that key follows a late commit at once. */
-  private add(topic: string, key: string | undefined, commitInMs: number, onCommit?: () => void): void {
+  private add(topic: string, key: string | undefined, commitInMs: number, store?: BatchStore): void {
     const previous = this.lastOfKey.get(key);
     if (previous !== undefined && previous.committedMs === undefined) return;
     const id = this.added.length;
@@ -99,7 +100,7 @@ export class LastingFault {
       commitRow();
       message.committedMs = this.clock.monotonic();
       if (commitInMs > 0) this.add('orders', key, 0);
-      onCommit?.();
+      store?.events.emit('commit');
     };
     if (commitInMs === 0) commit();
     else this.clock.after(commitInMs, commit);

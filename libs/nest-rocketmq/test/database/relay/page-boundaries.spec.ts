@@ -35,7 +35,7 @@ describe('the relay', () => {
     await clock.advance(5500);
     table.failOver();
     for (const name of ['k1', 'k2']) insert(name)();
-    store.onCommit?.();
+    store.events.emit('commit');
     await clock.advance(2000);
     expect(sent).toEqual(['a1', 'k1', 'k2']);
     await Promise.all([relay.stop(), clock.advance(1000)]);
@@ -45,7 +45,7 @@ describe('the relay', () => {
     let stopped: Promise<void> | undefined;
     const { clock, sent, store, relay, insert } = relayOf(() => {
       commitLate?.();
-      store.onCommit?.();
+      store.events.emit('commit');
       stopped ??= relay.stop();
     });
     const [commitLate, ...others] = ['k1', 'a1', 'b1', 'c1'].map(insert);
@@ -64,7 +64,7 @@ describe('the relay', () => {
     relay.start();
     await clock.advance(100);
     for (const name of ['b1', 'c1', 'd1']) insert(name)();
-    store.onCommit?.();
+    store.events.emit('commit');
     await Promise.all([relay.stop(), clock.advance(1000)]);
     expect(sent.sort()).toEqual(['b1', 'c1', 'd1']);
   });

@@ -1,4 +1,5 @@
 import type { FakeClock } from 'rocketmq-core/internal/testing';
+import { OutboxEvents } from '../../../src/database/outbox/outbox-events.js';
 import type { OutboxMessage } from '../../../src/database/outbox/outbox-store.js';
 import type { BatchLease, BatchStore, LoadedEntry, RelayRows } from '../../../src/database/outbox/relay-store.js';
 
@@ -58,7 +59,7 @@ export class SimulatedTable {
         this.isLocked = false;
       }
     };
-    return { onAppend: undefined, withLease };
+    return { events: new OutboxEvents(), withLease };
   }
 
   private statement<T>(run: () => T): Promise<T> {

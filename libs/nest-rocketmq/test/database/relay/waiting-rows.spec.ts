@@ -23,7 +23,7 @@ describe('the relay beside many rows that wait for a retry', () => {
     for (let at = 0; at < COMMITS; at += 1) {
       table.rowsRead = 0;
       commit(`new-${at}`);
-      store.onCommit?.();
+      store.events.emit('commit');
       await clock.advance(100);
       rowsRead.push(table.rowsRead);
     }

@@ -16,7 +16,10 @@ const faults: readonly (readonly [string, () => unknown])[] = [
   ['a send leaves before the commit', () => jest.spyOn(prototype, 'route').mockImplementation((_, alone) => alone())],
   ['a savepoint does not wait for a send', () => jest.spyOn(prototype, 'sendsWritten').mockReturnValue(undefined)],
   ['the rollback to a savepoint keeps its hooks', () => jest.spyOn(prototype, 'noteSavepoint').mockReturnValue(undefined)],
-  ['a later send overtakes the outbox', () => jest.spyOn(OrderedSends.prototype, 'routeOf').mockReturnValue(undefined)],
+  [
+    'a later send overtakes the outbox',
+    () => jest.spyOn(OrderedSends.prototype, 'inTurn').mockImplementation((_, { timeoutMs }, send) => send(timeoutMs)),
+  ],
 ];
 
 const running = useServer('postgres', () => Postgres.start());

@@ -121,9 +121,12 @@ function databasesOn(dialect: DatabaseDialect, start: () => Promise<{ readonly u
 describe('on PostgreSQL', () => {
   const { create, catalogOf } = databasesOn('postgres', () => Postgres.start());
 
+  // A model of Prisma cannot declare an index on an expression.
+  const required = databaseSchema('postgres').filter((text) => !text.includes('_by_key'));
+
   // Compiling the WebAssembly engine takes most of the time of this file.
   itInLongSet('prisma db push leaves the tables as they are, and creates the same ones', async () => {
-    const [existing, empty] = [await create(...databaseSchema('postgres')), await create()];
+    const [existing, empty] = [await create(...required), await create()];
     const expected = await catalogOf(existing);
     const [output] = await Promise.all([prismaPush(existing), prismaPush(empty)]);
     expect(output).toContain('already in sync');
@@ -131,7 +134,7 @@ describe('on PostgreSQL', () => {
   });
 
   itInLongSet('db update of Prisma 8 leaves the tables as they are, and creates the same ones', async () => {
-    const [existing, empty] = [await create(...databaseSchema('postgres')), await create()];
+    const [existing, empty] = [await create(...required), await create()];
     const expected = await catalogOf(existing);
     const [output] = await Promise.all([existing, empty].map(prisma8Update));
     expect(output).not.toMatch(/Drop|Create|Alter/);

@@ -142,6 +142,8 @@ export function describeServer(dialect: DatabaseDialect, start: () => Promise<Da
     auditLoad(world);
     orderedSends(world, {
       module: (relay) => RocketMQDatabaseModule.forRoot({ adapter: world.library.adapter, relay }),
+      inApplicationTransaction: (work) =>
+        world.library.ordinary.transactions[0]!(async (run) => void (await run('SELECT 1'), await work())),
       deleteMarks: () => world.execute('DELETE FROM rocketmq_transactions'),
       whileDown: (work) => server.restart(work),
     });

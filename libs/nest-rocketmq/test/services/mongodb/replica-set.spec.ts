@@ -31,6 +31,7 @@ describe('the MongoDB backend', () => {
     afterAll(() => client.close());
     orderedSends(world, {
       module: (relay) => RocketMQDatabaseModule.forRoot({ adapter: mongodbAdapter(client), createTables: true, relay }),
+      inApplicationTransaction: (work) => client.withSession((session) => session.withTransaction(work)),
       deleteMarks: () => world.db.collection('rocketmq_transactions').deleteMany({}),
       whileDown: async (work) => {
         // The driver can wait forever for the `drain` of a socket that closes during a write (`writeCommand` in cmap/connection.js). While the

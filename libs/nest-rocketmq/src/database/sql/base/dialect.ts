@@ -119,7 +119,9 @@ type Numeric = string | number | bigint;
 
 /** The flags are 0 or 1. */
 export interface ScannedRow
-  extends Omit<StoredRow, 'handle' | 'attributes'>, Readonly<Record<'size' | 'wait_ms' | 'is_own' | 'is_tried' | 'is_delayed', Numeric>> {
+  extends
+    Omit<StoredRow, 'handle' | 'attributes'>,
+    Readonly<Record<'size' | 'wait_ms' | 'is_own' | 'is_tried' | 'is_reserved' | 'is_delayed', Numeric>> {
   /** Null when it is larger than the caller has allowed. */
   readonly body: Uint8Array | null;
   /** Null when the body is, unless the row is delayed. */
@@ -179,13 +181,16 @@ export type BacklogRow = Record<'waiting' | 'held' | 'failed' | 'stuck' | 'aband
   readonly abandoned_for: string | Uint8Array | null;
 };
 
+/** The positions of the first and the last waiting row of one key. */
+export type RangeRow = Readonly<Record<'first_at' | 'last_at', Numeric>>;
+
 export interface OutboxSql extends TableSql {
   /** Counts the rows of the scope. `abandoned` counts the overdue rows of other destinations. */
   backlog(query: Query, scope: RowScope): Promise<BacklogRow | undefined>;
   /** Implements `OutboxUpkeep.keyedTopics`. */
   keyedTopics(query: Query): Promise<string[]>;
-  /** Implements `OutboxUpkeep.lastWaiting`. */
-  lastWaiting(query: Query, scope: RowScope, key: string, upTo: number): Promise<string | undefined>;
+  /** Implements `OutboxUpkeep.waitingRanges`. The result has one element for each key. */
+  waitingRanges(query: Query, scope: RowScope, keys: readonly string[]): Promise<(RangeRow | undefined)[]>;
   /** Locks sorted ordering keys until the transaction ends, so that rows which are inserted afterwards follow the order of the commits. */
   lockKeys(query: Query, keys: readonly string[]): Promise<void>;
   readonly turnsOf: KeyLock['turnsOf'];

@@ -8,6 +8,7 @@ import {
   type BacklogRow,
   RESERVED_TEXT,
   type PageRow,
+  type RangeRow,
   type ScannedRow,
   type FailedRow,
   type OutboxRow,
@@ -20,14 +21,14 @@ import {
 import { HELD_PER_SECOND } from '../../outbox/held-positions.js';
 import { OVERDUE_SECONDS } from '../../outbox/outbox-state.js';
 import { MySqlLocks } from './mysql-locks.js';
-import { asciiOf, expiringTable, hashOf, IN_MICROS, limitIdleTime, micros, NOW, purgeOf, rowsByKey } from './mysql-sql.js';
+import { asciiOf, expiringTable, hashOf, hexIdOf, IN_MICROS, limitIdleTime, micros, NOW, purgeOf, rowsByKey } from './mysql-sql.js';
 import { BATCH_KEY_PREFIX, RELAY_IDLE_SECONDS } from '../../outbox/outbox-store.js';
 
 export const locksTableOf = (outbox: string) => `${outbox}_locks`;
 
 /**
  * `blocked_hash` is the `ordering_hash` of a row that waits for its next attempt. Its index finds that row among any number with the same key. In a
- * new row it is a random mark instead, by which the transaction finds its own rows before it commits.
+ * new row it is a random mark instead, by which the transaction finds its own rows before it commits. The index `by_key` is optional.
  */
 const outboxTable = (table: string) => `CREATE TABLE IF NOT EXISTS ${table} (
   position bigint AUTO_INCREMENT PRIMARY KEY,
@@ -42,7 +43,8 @@ const outboxTable = (table: string) => `CREATE TABLE IF NOT EXISTS ${table} (
   next_attempt_at datetime(3),
   failed_at datetime(3),
   last_error mediumtext CHARACTER SET utf8mb4,
-  INDEX by_blocked (blocked_hash)
+  INDEX by_blocked (blocked_hash),
+  INDEX by_key (ordering_hash)
 ) ENGINE = InnoDB`;
 
 const POSITION = 'CAST(? AS SIGNED)';
@@ -151,7 +153,7 @@ function isOwn({ destinations }: RowScope): string {
 
 /** A property with one of these names matches too, which only makes the relay read that row. */
 const IS_DELAYED = `(LOCATE(${bytes('"deliverAt":')}, attributes) > 0 OR LOCATE(${bytes('"delayTimeLevel":')}, attributes) > 0)`;
-const ENTRY = `position, id, topic, ordering_key, LENGTH(body) AS size, last_error IS NOT NULL AS is_tried, ${IS_DELAYED} AS is_delayed,
+const ENTRY = `position, id, topic, ordering_key, LENGTH(body) AS size, last_error IS NOT NULL AS is_tried, last_error <=> ${bytes(RESERVED_TEXT)} AS is_reserved, ${IS_DELAYED} AS is_delayed,
   IF(next_attempt_at > ${NOW} AND (position > 0 OR last_error = ${bytes(RESERVED_TEXT)}),
     TIMESTAMPDIFF(MICROSECOND, ${NOW}, next_attempt_at) DIV 1000, 0) AS wait_ms`;
 
@@ -255,14 +257,17 @@ function inspecting(table: string): Pick<OutboxSql, 'backlog' | 'failed' | 'reso
   };
 }
 
-function waitingKeys(table: string): Pick<OutboxSql, 'keyedTopics' | 'lastWaiting'> {
-  const waiting = `FROM ${table} WHERE position > 0 AND failed_at IS NULL AND NOT ${IS_DELAYED}`;
+function waitingKeys(table: string): Pick<OutboxSql, 'keyedTopics' | 'waitingRanges'> {
+  const waiting = `FROM ${table} WHERE failed_at IS NULL AND NOT ${IS_DELAYED}`;
   return {
     keyedTopics: async (query) =>
       topicsIn(await query(`SELECT DISTINCT topic ${waiting} AND LOCATE(${bytes(BATCH_KEY_PREFIX)}, ordering_key) <> 1`)),
-    async lastWaiting(query, scope, key, upTo) {
-      const last = `SELECT position ${waiting} AND ${isOwn(scope)} AND ordering_hash = ? AND position <= ${upTo} ORDER BY position DESC LIMIT 1`;
-      return positionsIn(await query(last, [hashOf(key)]))[0];
+    async waitingRanges(query, scope, keys) {
+      const hashes = keys.map((key) => hashOf(key));
+      const ranges = `SELECT HEX(ordering_hash) AS hex_id, min(position) AS first_at, max(position) AS last_at ${waiting}
+        AND ordering_hash IN (${hashes.map(() => '?').join(', ')}) AND ${isOwn(scope)} GROUP BY ordering_hash`;
+      const byHash = new Map(rowsOf<RangeRow & { hex_id: string }>(await query(ranges, hashes)).map((row) => [hexIdOf(row), row]));
+      return hashes.map((hash) => byHash.get(hash.toString('hex')));
     },
   };
 }

@@ -1,5 +1,5 @@
 // A sender may hold a connection while it awaits its send, for example between its COMMIT and the release. If enough senders do, the pool
-// never has one for their messages. A connection outside the pool ends that deadlock.
+// never has one for their look at the outbox, or for the relay. A connection outside the pool ends that deadlock.
 import { sleep, SystemClock, within } from 'rocketmq-core/internal/runtime';
 import { DatabaseUnavailableError } from '../../../supervision/driver-errors.js';
 import { UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
@@ -11,11 +11,15 @@ const POOL_WAIT_MS = 100;
 /** Runs a transaction on a connection of the pool. It calls `isWanted` when it has one, and does nothing if the answer is false. */
 type Pooled<T> = (isWanted: () => boolean) => Promise<T | undefined>;
 
-/** Runs a short transaction on a connection of the pool, or on a spare one if that is ready first. */
+/**
+ * Runs a short transaction on a connection of the pool, or on a spare one if that is ready first.
+ * @param isUrgent is asked while the pool has no connection. Until it returns true, no spare one is opened
+ */
 export async function onAnyConnection<T>(
   pool: WatchedPool | undefined,
   pooled: Pooled<T>,
   work: (query: Query) => Promise<T>,
+  isUrgent = () => true,
 ): Promise<T | undefined> {
   if (pool?.isClosed !== false) return pooled(() => true);
   // A pool takes real time, even in a test that has a clock of its own.
@@ -25,7 +29,8 @@ export async function onAnyConnection<T>(
   let spare: ProbeConnection | undefined;
   const query: Query = (text, values) => within((spare as ProbeConnection).query(text, values), limits);
   const connect = async () => {
-    await sleep(limits.clock, POOL_WAIT_MS, taken.signal);
+    do await sleep(limits.clock, POOL_WAIT_MS, taken.signal);
+    while (!isUrgent());
     spare = pool.createProbe();
     await spare.connect();
     return take();

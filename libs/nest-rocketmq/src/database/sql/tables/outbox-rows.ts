@@ -3,7 +3,7 @@ import { outboxStateOf } from '../../outbox/outbox-state.js';
 import type { Query } from '../base/database-adapter.js';
 import { textOf, type BacklogRow, type OutboxSql, type StoredRow } from '../base/dialect.js';
 import type { OutboxScope, OutboxState } from '../../../supervision/supervised-store.js';
-import type { FailedOutboxPage, OutboxAttributes, OutboxUpkeep } from '../../outbox/outbox-store.js';
+import type { FailedOutboxPage, OutboxAttributes, OutboxUpkeep, WaitingRanges } from '../../outbox/outbox-store.js';
 import { STATEMENT_ROWS } from './outbox-writer.js';
 import { rowScopeOf, SqlRelayRows, type KeepSent } from './relay-rows.js';
 
@@ -34,9 +34,14 @@ export class OutboxRows implements OutboxUpkeep {
     return this.sql.keyedTopics(this.query);
   }
 
-  async lastWaiting(scope: OutboxScope, key: string, upTo: number): Promise<number | undefined> {
-    const position = await this.sql.lastWaiting(this.query, rowScopeOf(scope), key, upTo);
-    return position === undefined ? undefined : Number(position);
+  async waitingRanges(scope: OutboxScope, keys: readonly string[]): Promise<WaitingRanges> {
+    const ranges = new Map<string, { first: number; last: number }>();
+    for (let at = 0; at < keys.length; at += STATEMENT_ROWS) {
+      const some = keys.slice(at, at + STATEMENT_ROWS);
+      for (const [index, row] of (await this.sql.waitingRanges(this.query, rowScopeOf(scope), some)).entries())
+        if (row !== undefined) ranges.set(some[index] as string, { first: Number(row.first_at), last: Number(row.last_at) });
+    }
+    return ranges;
   }
 
   async backlog(scope: OutboxScope): Promise<OutboxState> {

@@ -9,6 +9,7 @@ import { EFFECT_STATEMENT } from '../base/interception.js';
 import { OUTBOX_PLACEHOLDER } from '../joining/postponed-sends.js';
 import { readIsolationLevel } from '../joining/server-session.js';
 import { watchCommit } from '../adapters/commit-watch.js';
+import { OutboxEvents } from '../../outbox/outbox-events.js';
 import { OutboxRows } from './outbox-rows.js';
 import { WITH_ROWS, RELAY_IDLE_SECONDS, type OutboxMessage, type OutboxUpkeep, type WithRows } from '../../outbox/outbox-store.js';
 import { appendRows, sendWriter } from './outbox-writer.js';
@@ -30,8 +31,7 @@ const withoutDeferring = (query: Query): Query =>
 
 /** The outbox on a DatabaseAdapter. Each batch of the relay is one transaction, which needs no session and so works with every ORM and pooler. */
 export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore {
-  onAppend: (() => void) | undefined;
-  onCommit: (() => void) | undefined;
+  readonly events = new OutboxEvents();
   /** False for a user who may not delete, and so cannot move rows. */
   mayReorder = true;
   /** Whether messages have been committed since the last batch began. */
@@ -41,7 +41,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
   private relayLevel: 'REPEATABLE READ' | undefined;
   private readonly reportEnd = (isCommitted: boolean) => {
     this.hasNewCommit ||= isCommitted;
-    if (isCommitted) this.onCommit?.();
+    if (isCommitted) this.events.emit('commit');
   };
 
   constructor(
@@ -66,11 +66,6 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     if (level === 'READ UNCOMMITTED') this.relayLevel = 'REPEATABLE READ';
   }
 
-  /** @throws InvalidInput */
-  assertStorable(message: OutboxMessage): void {
-    this.sql.assertStorable?.(message);
-  }
-
   /** Returns the function that adds the sends of a transaction which the application has opened with its library alone. */
   follow(followed: ApplicationTransaction): Append {
     const query = followed.connection ?? this.runner.queryIn(followed.client as Tx);
@@ -83,7 +78,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
       for (const step of steps.values()) await step.run(query);
     };
     const write: Append = async (messages, sequence) => {
-      for (const message of messages) this.assertStorable(message);
+      for (const message of messages) this.sql.assertStorable?.(message);
       const rows = messages.map((message) => ({ ...message, sequence }));
       try {
         if (followed.state.isOpen) await appendRows(this.sql, query, rows, () => Promise.resolve(this.mayReorder ? steps : undefined));
@@ -91,7 +86,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
         // The rollback that has begun or must follow withdraws the message anyway, and its own error says more.
         if (!followed.state.hasFailed && !isAborted(error)) throw error;
       }
-      if (!followed.hasKnownEnd) this.onAppend?.();
+      if (!followed.hasKnownEnd) this.events.emit('append');
     };
     // `pg` warns about a connection on which several statements wait.
     let last: Promise<unknown> = Promise.resolve();
@@ -110,21 +105,11 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     const given = this.runner.managedBy(transaction);
     const [managed, query] = given === undefined ? [this.runner.managed, this.runner.queryIn(transaction)] : [given, given.query];
     const rows = sequence === undefined ? messages : messages.map((message) => ({ ...message, sequence }));
-    for (const message of messages) this.assertStorable(message);
+    for (const message of messages) this.sql.assertStorable?.(message);
     const isPostponed = managed !== undefined && (await this.postpone(managed, rows, sequence === undefined ? query : undefined));
     if (!isPostponed) await appendRows(this.sql, query, rows, () => this.commitStepsOf(transaction, query));
-    if (managed === undefined || sequence === undefined) this.onAppend?.();
+    if (managed === undefined || sequence === undefined) this.events.emit('append');
     else managed.onClose(this.reportEnd);
-  }
-
-  /** Stores the messages of sends outside transactions. */
-  async appendAlone(messages: readonly OutboxMessage[]): Promise<void> {
-    await onAnyConnection(
-      this.runner.owner.adapter.watchedPool?.(),
-      (isWanted) => this.runner.run(async (transaction) => (isWanted() ? this.append(transaction, messages, 0) : undefined)),
-      (query) => sendWriter(this.sql, undefined).insertAtCommit(query, messages),
-    );
-    this.reportEnd(true);
   }
 
   /** Reads rows for a send that is waiting for the result. */
@@ -164,7 +149,17 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     const { hasBatchFailed: hadFailed } = this;
     try {
       this.hasBatchFailed = true;
-      const result = await this.runner.maintain(lockAndRun, UPKEEP_TIMEOUT_MS, { followsCommit, isolationLevel: this.relayLevel });
+      const options = { followsCommit, isolationLevel: this.relayLevel };
+      let hasBegun = false;
+      // A batch that has failed on the spare connection is not repeated before the relay knows of that.
+      const once = (query: Query) =>
+        hasBegun ? Promise.reject(new Error('a batch has failed on a spare connection')) : ((hasBegun = true), lockAndRun(query));
+      const result = await onAnyConnection(
+        this.relayLevel === undefined ? this.runner.owner.adapter.watchedPool?.() : undefined,
+        (isWanted) => this.runner.maintain(async (query) => (isWanted() ? once(query) : undefined), UPKEEP_TIMEOUT_MS, options),
+        once,
+        () => this.events.isAwaited,
+      );
       // A refused lock shows nothing about the statements of a batch.
       this.hasBatchFailed = hadFailed && result === undefined;
       return result;

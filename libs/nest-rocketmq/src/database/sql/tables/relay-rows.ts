@@ -29,6 +29,7 @@ function entryOf(row: ScannedRow): OutboxEntry {
     waitMs: Number(row.wait_ms),
     isForeign: Number(row.is_own) !== 1,
     isTried: Number(row.is_tried) === 1,
+    isReserved: Number(row.is_reserved) === 1,
     mayBeDelayed,
   };
 }
