@@ -70,7 +70,7 @@ export function consumerSendMsgBack(options: ConsumerSendMsgBackOptions): Handle
     const level = delayLevel === 0 ? FIRST_RETRY_LEVEL + message.reconsumeTimes : delayLevel;
     await options.unsaved.pendingOf(retryQueue.topic.topicName);
     const outcome = await writeWithReason(retryProperties(message, level), header.reason, (properties) =>
-      options.writer.write(failedDraft(options, message, retryQueue, properties)),
+      options.writer.write(failedDraft(options, { request, message }, retryQueue, properties)),
     );
     // No room for the properties of a retry, or a limit that was lowered: the next attempt would end the same way, and so would all others.
     if (outcome.kind === 'message-illegal') return putAway(options, request, message);
@@ -126,11 +126,11 @@ function readable(record: Buffer): MessageExt | undefined {
 
 function failedDraft(
   { identity }: ConsumerSendMsgBackOptions,
-  message: MessageExt,
+  { request, message }: { readonly request: SendBackRequest; readonly message: MessageExt },
   { topic, queueId }: RedeliveryQueue,
   properties: ReadonlyMap<string, string>,
 ): MessageDraft {
-  return draftOf(message, {
+  const draft = draftOf(message, {
     topic: topic.topicName,
     queueId,
     properties,
@@ -139,6 +139,8 @@ function failedDraft(
     // Unlike Java: the consumer commits its offset past the message on this answer, so with SYNC_FLUSH the answer waits until the copy is on disk.
     waitForStore: true,
   });
+  // Other clients do not wait for the answer any longer than the disk may take.
+  return { ...draft, isPatient: request.frame.language === 'NODE_JS' };
 }
 
 async function putAway(options: ConsumerSendMsgBackOptions, request: SendBackRequest, message: MessageExt): Promise<SendBackReply> {
@@ -146,7 +148,7 @@ async function putAway(options: ConsumerSendMsgBackOptions, request: SendBackReq
   const group = need(request.header, 'group');
   const queue = redeliveryTopics.deadLetterQueue(group);
   await unsaved.pendingOf(queue.topic.topicName);
-  const append = (properties: ReadonlyMap<string, string>) => writer.append(failedDraft(options, message, queue, properties));
+  const append = (properties: ReadonlyMap<string, string>) => writer.append(failedDraft(options, { request, message }, queue, properties));
   let outcome = await writeWithReason(
     deadLetterProperties(retryProperties(message, 0)),
     request.header.reason ?? DefaultReason.FAILED,

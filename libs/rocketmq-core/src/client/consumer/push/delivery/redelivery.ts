@@ -67,8 +67,11 @@ export interface FailedMessage {
 /** Where a message goes: to a delay level of the retry topic, where 0 lets the broker choose, or to the dead-letter topic. */
 type Destination = number | 'dead-letter';
 
-/** As Java: DefaultMQPushConsumerImpl.sendMessageBack. */
-const CALL_TIMEOUT_MS = 5000;
+/**
+ * The timeout is Java's, in DefaultMQPushConsumerImpl.sendMessageBack. A broker with a stalled disk stores every copy, so a broker that is alive gets
+ * much longer to confirm the first one.
+ */
+const CALL_LIMITS = { timeoutMs: 5000, aliveTimeoutMs: 120_000 } as const;
 /** Bits that describe how the body is compressed. A resent message keeps them, because its body is not unpacked. */
 export const COMPRESSION_FLAGS =
   SysFlag.COMPRESSED | SysFlag.COMPRESSION_ZLIB | SysFlag.COMPRESSION_LZ4 | SysFlag.COMPRESSION_ZSTD | (0x4 << 8);
@@ -273,7 +276,7 @@ export class Redelivery {
       ...(maxReconsumeTimes !== undefined && { maxReconsumeTimes }),
       bname: queue.brokerName,
     };
-    await calls.sendBack(this.addressOf(failed), header, { timeoutMs: CALL_TIMEOUT_MS });
+    await calls.sendBack(this.addressOf(failed), header, CALL_LIMITS);
   }
 
   private async sendWithTimer(failed: FailedMessage, { delayMs }: RetryDelay & { kind: 'timer' }): Promise<boolean> {
@@ -360,7 +363,7 @@ export class Redelivery {
       reconsumeTimes: failuresOf(failed) + 1,
       maxReconsumeTimes,
     };
-    await sender.send(payload, target, { timeoutMs: CALL_TIMEOUT_MS, needsConfirmation: true });
+    await sender.send(payload, target, { ...CALL_LIMITS, needsConfirmation: true });
   }
 }
 
