@@ -1,6 +1,6 @@
 // The cases that depend on the broker, for ours and for Apache's. Its delay levels must be `1s 1s 1s 1h`.
 import { eventually } from 'rocketmq-core/internal/testing';
-import { type AuditReport, Reject, Retry, RocketMQDeadLetters } from '../../../src/index.js';
+import { type AuditReport, Reject, Retry, RocketMQDeadLetters, RocketMQTemplate } from '../../../src/index.js';
 import { signal } from '../../kit/listening.js';
 import { type Billing, expectLossesFound, idsOf, type ListenerOptions, missingIn, type Order } from './billing.js';
 
@@ -79,6 +79,53 @@ function failuresSuite(open: OpenBilling, loadBalancing: (typeof BALANCINGS)[num
     expect((await audited('the copies', { dead: 1, handled: 0 })).missing).toEqual([]);
     await billing.registry.resume(billing.group);
     expect(missingIn(await audited('the resent letters', { handled: 1, dead: 1, missingCount: 1 }))).toEqual(['swallowed']);
+  });
+
+  it('finds a dead letter from before the period that is resent within it and passed without effect', async () => {
+    const billing = await open({ loadBalancing });
+    const letters = billing.app.get(RocketMQDeadLetters);
+    const { clock } = billing.connection;
+    await billing.deploy({ handler: () => Reject('no card') });
+    await billing.send(['resent', 'swallowed']);
+    await eventually(async () => (await letters.list({ groups: [billing.group] }))[0]?.messages === 2);
+    const handler = ({ id }: Order) => (id === 'swallowed' ? Promise.reject(new RangeError('known')) : undefined);
+    await billing.deploy({ handler, retry: { ackOn: [RangeError] } });
+    const since = new Date(clock.now());
+    await letters.redrive(billing.group, { from: 'pending' });
+    const report = await eventually(
+      'the copies',
+      () => billing.audit({ since }),
+      ({ handled, missingCount }) => handled + missingCount === 2,
+    );
+    expect([report.complete, report.checked, missingIn(report)]).toEqual([true, 2, ['swallowed']]);
+    expect(await billing.audit()).toMatchObject({ checked: 2, handled: 1, missingCount: 1 });
+  });
+
+  it('finds a loss behind a message that waits for its retry', async () => {
+    const billing = await open({ loadBalancing });
+    const handler = ({ id }: Order) => (id.startsWith('failing') ? Retry({ delayLevel: 4 }) : Promise.reject(new RangeError('known')));
+    await billing.deploy({ handler, retry: { ackOn: [RangeError] } });
+    await billing.send([...idsOf('failing', 4), ...idsOf('swallowed', 4)]);
+    const report = await eventually(
+      'the losses',
+      () => billing.audit(),
+      ({ missingCount }) => missingCount >= 4,
+    );
+    expect([missingIn(report), report.waiting + report.retrying]).toEqual([idsOf('swallowed', 4), 4]);
+  });
+
+  it('counts a request that has failed separately', async () => {
+    const billing = await open({ loadBalancing });
+    await billing.deploy({ handler: ({ id }) => (id === 'unknown' ? new Error('no such order') : id) });
+    const template = billing.app.get(RocketMQTemplate);
+    await Promise.allSettled(['known', 'unknown'].map((id) => template.sendAndReceive(billing.topic, { id }, { timeoutMs: 30_000 })));
+    const report = await eventually(
+      'the requests',
+      () => billing.audit(),
+      ({ checked, waiting }) => checked === 2 && waiting === 0,
+    );
+    expect(report).toMatchObject({ complete: true, handled: 1, failedRequests: 1, missingCount: 0 });
+    expect(await billing.problems()).toEqual([]);
   });
 
   it('follows dead letters that are resent to their topic, until they die again or are passed without effect', async () => {

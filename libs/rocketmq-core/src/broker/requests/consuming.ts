@@ -202,12 +202,15 @@ export const consumingRequests = {
       for (let queueId = 0; queueId < topicConfig.readQueueNums; queueId += 1) {
         const position = { group, topic, queueId };
         const pulled = offsets.queryPulled(position);
+        const listsAll = header.withAllLeases === true;
+        const listsLeases = listsAll || (header.withLeases === true && topicOfPopRetry(group, topic) !== undefined);
+        // In the same turn as the offsets, so that both show one moment.
+        const leases = listsLeases && leasesOf(offsets.popRows.find(position), listsAll ? Infinity : LISTED_LEASES_MAX);
         const progress = await queueProgress(broker, position);
         const pullOffset = Math.max(progress.consumerOffset, pulled);
-        const listsLeases = header.withLeases === true && topicOfPopRetry(group, topic) !== undefined;
         offsetTable.push([
           { topic, brokerName: config.brokerName, queueId },
-          { ...progress, pullOffset, ...(listsLeases && leasesOf(offsets.popRows.find(position))) },
+          { ...progress, pullOffset, ...leases },
         ]);
       }
       consumeTps += stats.getPerSecond(group, topic);
@@ -359,10 +362,10 @@ async function queueProgress(
   return { brokerOffset, consumerOffset, ...done, pullOffset: 0, lastTimestamp: Math.max(0, lastTimestamp) };
 }
 
-function leasesOf(row: PopQueueState | undefined): Pick<OffsetWrapper, 'leaseCount' | 'leases'> {
+function leasesOf(row: PopQueueState | undefined, countMax: number): Pick<OffsetWrapper, 'leaseCount' | 'leases'> {
   const leases = [];
   for (const { queueOffset, untilMs } of row?.leases() ?? []) {
-    if (leases.length === LISTED_LEASES_MAX) break;
+    if (leases.length === countMax) break;
     leases.push({ queueOffset, untilMs });
   }
   return { leaseCount: row?.size ?? 0, leases };

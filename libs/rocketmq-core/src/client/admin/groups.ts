@@ -313,9 +313,9 @@ export class GroupAdmin {
     address: string,
     group: string,
     topic: string,
-    limits: AdminCallLimits,
+    { withAllLeases = false, ...limits }: AdminCallLimits & { readonly withAllLeases?: boolean },
   ): Promise<readonly (GroupProgress & { readonly isUnsubscribed?: boolean })[]> {
-    const reported = await this.progressAt(address, group, topic, limits);
+    const reported = await this.rowsAt(address, { consumerGroup: group, topic, ...(withAllLeases && { withAllLeases }) }, limits);
     if (reported.length > 0) return reported;
     const { readQueueNums } = (await this.topics.config(topic, address, limits)) ?? {};
     const rows = await committedProgress(this.call, group, { address, topic, firstQueueId: 0, readQueueNums }, limits);

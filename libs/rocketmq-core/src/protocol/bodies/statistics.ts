@@ -25,7 +25,7 @@ export const OffsetWrapper = defineBody('OffsetWrapper', {
   /** Not in Java: the messages beyond `consumerOffset` that are acknowledged or that retention has removed. */
   doneCount: maybe(long),
   lastTimestamp: always(long, 0),
-  /** Not in Java, and only for `withLeases`. `leases` has the oldest of them. */
+  /** Not in Java, and only on request. For `withLeases`, `leases` has the oldest of them. */
   leaseCount: maybe(int),
   leases: maybe(list(OpenLease.kind)),
   pullOffset: always(long, 0),

@@ -157,11 +157,13 @@ export const GetConsumeStats = defineCommand({
   actions: 'Get',
   mayNamePopRetry: true,
   // `withLeases` is an extension that Apache ignores: the rows of POP retry topics name their unacknowledged messages.
+  // With `withAllLeases`, every row names all of them.
   request: {
     consumerGroup: required(group),
     topic: optional(topic),
     topicList: optional(topics(';')),
     withLeases: optional(boolean),
+    withAllLeases: optional(boolean),
     ...topicFields,
   },
   response: {},

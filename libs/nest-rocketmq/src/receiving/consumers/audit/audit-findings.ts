@@ -28,7 +28,7 @@ export class AuditFindings {
   private readonly findings = new Map<string, Finding>();
 
   add(message: MissingMessage): void {
-    const [key, storedMs] = [`${message.topic} ${message.listener}`, message.storedAt.getTime()];
+    const [key, storedMs] = [`${message.topic} ${message.listener} ${message.isResentLetter}`, message.storedAt.getTime()];
     this.extend(key, { first: message, lastMs: storedMs, count: 0, isExact: true }).count += 1;
   }
 
@@ -44,14 +44,17 @@ export class AuditFindings {
 
   /** @param nameInCluster adds the namespace, which the command line does not know */
   problemsOf(group: string, nameInCluster: (name: string) => string): readonly ApplicationProblem[] {
-    return [...this.findings.values()].map(({ first: { messageId, keys, topic, storedAt, listener }, count, isExact }) => {
+    return [...this.findings.values()].map(({ first: { messageId, keys, topic, storedAt, listener, isResentLetter }, count, isExact }) => {
       const messages = `${isExact ? '' : 'at least '}${count} ${count === 1 ? 'message' : 'messages'}`;
       const time = storedAt.toISOString();
+      const repair =
+        isResentLetter === true
+          ? 'resend the dead letters of the missing messages once more'
+          : `run "rocketmq resetOffsetByTime -g ${nameInCluster(group)} -t ${nameInCluster(topic)} -s ${time} --direction backward"`;
       const text =
         `${listener} has passed ${messages} in ${topic} without effect, beginning with ${messageId} at ${time}. ` +
         // A message that was handled before its listener became idempotent has no key either, and a reset would repeat its work.
-        'To fix this: confirm in your data that this message had no effect, ' +
-        `run "rocketmq resetOffsetByTime -g ${nameInCluster(group)} -t ${nameInCluster(topic)} -s ${time} --direction backward", then audit that period again`;
+        `To fix this: confirm in your data that this message had no effect, ${repair}, then audit that period again`;
       return { kind: 'no-effect', text, group, messageId, ...(keys[0] !== undefined && { key: keys[0] }) };
     });
   }

@@ -18,8 +18,10 @@ export interface MissingMessage {
   readonly keys: readonly string[];
   readonly topic: string;
   readonly tag: string | undefined;
-  /** When the broker stored the message. A backward reset to this time delivers it again. */
+  /** When the broker stored the message. A backward reset to this time delivers it again, unless it is a resent letter. */
   readonly storedAt: Date;
+  /** Set for a dead letter from before the period that was resent within it. To repair it, resend the letter again. */
+  readonly isResentLetter?: true;
   /** The id of the listener that should have handled it. */
   readonly listener: string;
 }
@@ -53,6 +55,8 @@ export interface AuditReport {
   readonly dead: number;
   /** Messages that have no idempotency key, because the key function returns null for them. */
   readonly exempt: number;
+  /** Requests without effect, such as those that were refused or have expired. Their callers decide whether to ask again, so they are no loss. */
+  readonly failedRequests: number;
   /** Messages that could not be judged because of one of the `failures`. */
   readonly undecided: number;
   readonly missingCount: number;

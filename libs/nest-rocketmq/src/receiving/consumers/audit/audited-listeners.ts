@@ -10,6 +10,8 @@ import { hasListener, type ListenerEndpoint } from '../../../listener/listener-e
 export interface AuditedListener extends KeyAudit {
   readonly id: string;
   readonly topics: readonly string[];
+  /** False for a batch listener, which handles a request as an event. */
+  readonly answersRequests: boolean;
   readonly readKeys: NonNullable<KeyAudit['readKeys']>;
 }
 
@@ -50,12 +52,13 @@ export class AuditedListeners {
   }
 
   private add(endpoint: ListenerEndpoint, isChosen: boolean): void {
-    const { id, topics, broadcasting } = endpoint.settings;
+    const { id, topics, broadcasting, batch } = endpoint.settings;
     if (broadcasting === true) throw refusal(id, 'it is a broadcasting listener, whose offsets the brokers do not know');
     const audit = (endpoint as Partial<Endpoint>).keyAudit?.();
     if (!isChosen || audit === undefined) this.leftOut.push(id);
     if (audit?.readKeys !== undefined) {
-      const listener = { ...audit, id, readKeys: audit.readKeys, topics: topics.map((topic) => this.connection.withoutNamespace(topic)) };
+      const names = topics.map((topic) => this.connection.withoutNamespace(topic));
+      const listener = { ...audit, id, readKeys: audit.readKeys, topics: names, answersRequests: batch === undefined };
       this.byEndpoint.set(endpoint, listener);
       if (isChosen) this.chosen.push(listener);
     } else if (audit !== undefined && isChosen)

@@ -1,6 +1,6 @@
 // The objects of this file are instances of classes, and copy only strings and numbers from a message. They outlive a read of the database, and V8
 // would answer that by allocating a literal directly in the old generation, where the garbage of a long audit doubles the peak of the heap.
-import type { MessageQueue, ReceivedMessage } from 'rocketmq-core/client';
+import { expectsReply, type MessageQueue, type ReceivedMessage } from 'rocketmq-core/client';
 import { DecodeError } from '../../../common/errors.js';
 import { contentOf } from '../../idempotency/fingerprint.js';
 import type { IdempotencyEntry } from '../../idempotency/idempotency-store.js';
@@ -34,6 +34,7 @@ export class Candidate {
   readonly queue: MessageQueue;
   readonly queueOffset: number;
   readonly storeTimestamp: number;
+  isRequest = false;
   expected: readonly ExpectedKey[] = [];
   /** Why a key could not be made. The error itself is not kept, because it may refer to the body. */
   failure: { readonly listener: string; readonly cause: string; readonly isUndecodable: boolean } | undefined;
@@ -51,6 +52,7 @@ export class Candidate {
 
   static async of(message: ReceivedMessage, listeners: readonly AuditedListener[]): Promise<Candidate> {
     const candidate = new Candidate(message);
+    candidate.isRequest = expectsReply(message) && listeners.every(({ answersRequests }) => answersRequests);
     for (const listener of listeners) {
       try {
         const made = listener.entryOf(message);

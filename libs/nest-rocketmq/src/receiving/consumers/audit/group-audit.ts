@@ -61,7 +61,7 @@ export async function auditGroup(
   const pops = runner.sharesMessages && runner.endpoints.every(({ settings }) => !settings.orderly);
   const snapshot = admin.groupSnapshot({ group, subscriptions, pops, signal });
 
-  const counts = { checked: 0, handled: 0, waiting: 0, retrying: 0, dead: 0, exempt: 0, undecided: 0, missingCount: 0 };
+  const counts = { checked: 0, handled: 0, waiting: 0, retrying: 0, dead: 0, exempt: 0, failedRequests: 0, undecided: 0, missingCount: 0 };
   const [found, failed] = [new AuditFindings(), new Map<string, string>()];
   let missing: readonly MissingMessage[] = [];
   const run: AuditRun = {

@@ -1,6 +1,7 @@
 // The offsets are read before the keys. A listener commits its key before its offset passes the message, so a passed message without a key has
 // either failed or had no effect. The brokers then tell which of these are still on their way, or are dead letters.
-import type { AdminClient, Clock, StorePeriod } from 'rocketmq-core/client';
+import type { AdminClient, Clock } from 'rocketmq-core/client';
+import { isRetryTopic } from 'rocketmq-core/internal/protocol';
 import type { ConsumeFrom } from '../../../listener/listener-options.js';
 import { causeText } from '../../../supervision/driver-errors.js';
 import type { AuditLimit, AuditReport, MissingMessage } from './audit-report.js';
@@ -8,7 +9,7 @@ import type { AuditedListener, AuditedListeners } from './audited-listeners.js';
 import { Candidate, type ExpectedKey, lookUpKeys } from './candidate.js';
 
 type Snapshot = ReturnType<AdminClient['groupSnapshot']>;
-type Count = 'checked' | 'handled' | 'waiting' | 'retrying' | 'dead' | 'exempt' | 'undecided' | 'missingCount';
+type Count = 'checked' | 'handled' | 'waiting' | 'retrying' | 'dead' | 'exempt' | 'failedRequests' | 'undecided' | 'missingCount';
 type AuditCounts = { -readonly [Name in Count]: AuditReport[Name] };
 
 /** What the audits of a group's topics share. */
@@ -71,13 +72,23 @@ export class TopicAudit {
     this.limit(this.keysSinceMs, 'key-lifetime');
     this.limit(await this.groupStartMs(start), 'group-start');
     const begin = this.sinceMs;
+    const period = { begin, end: untilMs };
+    // A letter that was resent in the period is checked by itself, unless the period also has its original.
+    const resent = new Map<string, Candidate>();
+    for await (const candidates of this.withKeys(this.candidates(snapshot.readResent(period))))
+      for (const one of candidates)
+        if (one.storeTimestamp >= (resent.get(one.messageId)?.storeTimestamp ?? 0)) resent.set(one.messageId, one);
     for (const queue of snapshot.queuesOf(this.topic)) {
-      for await (const candidates of this.withKeys(this.candidates(queue, { begin, end: untilMs }))) {
-        for (const candidate of candidates) this.count(candidate);
+      for await (const candidates of this.withKeys(this.candidates(snapshot.read(queue, period)))) {
+        for (const candidate of candidates) {
+          resent.delete(candidate.messageId);
+          this.count(candidate);
+        }
         if (this.suspects.length >= SUSPECTS_MAX) await this.judgeSuspects();
         this.run.proceed();
       }
     }
+    for (const candidate of resent.values()) this.count(candidate);
     await this.judgeSuspects();
     // Asked last, because a broker may delete messages during the audit.
     this.limit(await snapshot.retainedSince(this.topic, begin), 'retention');
@@ -89,7 +100,7 @@ export class TopicAudit {
     if (candidate.isExempt) counts.exempt += 1;
     else if (candidate.isHandled) counts.handled += 1;
     else if (snapshot.isPassed(candidate)) this.suspects.push(candidate);
-    else counts.waiting += 1;
+    else counts[isRetryTopic(candidate.queue.topic) ? 'retrying' : 'waiting'] += 1;
   }
 
   private limit(sinceMs: number, cause: AuditLimit): void {
@@ -114,7 +125,7 @@ export class TopicAudit {
     const begin = listeners.storeIdsOf(this.topic) ? Math.max(0, this.keysSinceMs) : this.sinceMs;
     let [startMs, firstSkippedMs] = [latestMs, Infinity];
     for (const queue of snapshot.queuesOf(this.topic)) {
-      for await (const candidates of this.withKeys(this.candidates(queue, { begin, end: startMs - 1 }, () => true))) {
+      for await (const candidates of this.withKeys(this.candidates(snapshot.read(queue, { begin, end: startMs - 1 }), () => true))) {
         this.run.proceed();
         firstSkippedMs = Math.min(firstSkippedMs, candidates.find(isSkipped)?.storeTimestamp ?? Infinity);
         const proof = await this.firstProofIn(candidates);
@@ -147,23 +158,33 @@ export class TopicAudit {
     };
     const { keysSinceMs } = this;
     const missing: MissingMessage[] = [];
-    for (const { messageId, keys, tag, storeTimestamp, expected, failure } of suspects) {
+    for (const suspect of suspects) {
+      const { messageId, storeTimestamp, expected, failure, isRequest } = suspect;
       const fate = fates.get(messageId);
       const absent = expected.find((key) => !key.isStored && !mayHaveExpired(key, storeTimestamp));
-      // A body that its listener cannot decode becomes a dead letter, which is all that there is to know about it.
-      if (failure !== undefined && (fate === undefined || !failure.isUndecodable))
-        this.run.addFailure(failure.listener, `${failure.listener} failed to make the key of message ${messageId}: ${failure.cause}`);
+      this.reportKeyFailure(suspect, fate !== undefined);
       if (fate !== undefined) counts[fate] += 1;
       else if (absent === undefined && failure === undefined) counts.handled += 1;
+      else if (isRequest) counts.failedRequests += 1;
       else if (absent === undefined || !isComplete) counts.undecided += 1;
-      else if (storeTimestamp >= keysSinceMs)
-        missing.push({ messageId, keys, topic: this.topic, tag, storedAt: new Date(storeTimestamp), listener: absent.listener.id });
+      else if (storeTimestamp >= keysSinceMs) missing.push(this.missingOf(suspect, absent));
       else {
         counts.checked -= 1;
         this.limit(keysSinceMs, 'key-lifetime');
       }
     }
     this.run.addMissing(missing);
+  }
+
+  /** A body that its listener cannot decode becomes a dead letter, and a request without a key fails. That is all that there is to know about them. */
+  private reportKeyFailure({ messageId, failure, isRequest }: Candidate, hasFate: boolean): void {
+    if (failure === undefined || isRequest || (hasFate && failure.isUndecodable)) return;
+    this.run.addFailure(failure.listener, `${failure.listener} failed to make the key of message ${messageId}: ${failure.cause}`);
+  }
+
+  private missingOf({ messageId, keys, tag, queue, storeTimestamp }: Candidate, { listener }: ExpectedKey): MissingMessage {
+    const message = { messageId, keys, topic: this.topic, tag, storedAt: new Date(storeTimestamp), listener: listener.id };
+    return isRetryTopic(queue.topic) ? { ...message, isResentLetter: true } : message;
   }
 
   /**
@@ -181,7 +202,7 @@ export class TopicAudit {
     };
     const period = { begin: Math.max(0, Math.floor(firstMs - this.ttlMs)), end: endMs };
     for (const queue of this.run.snapshot.queuesOf(this.topic))
-      for await (const candidates of this.candidates(queue, period)) candidates.forEach(note);
+      for await (const candidates of this.candidates(this.run.snapshot.read(queue, period))) candidates.forEach(note);
     return expired;
   }
 
@@ -200,14 +221,13 @@ export class TopicAudit {
 
   /** Each page of the broker arrives in a new turn of the event loop, so the audit never keeps it for long. */
   private async *candidates(
-    queue: Parameters<Snapshot['read']>[0],
-    period: StorePeriod,
+    pages: ReturnType<Snapshot['read']>,
     isWanted = (listener: AuditedListener) => this.run.listeners.chosen.includes(listener),
   ): AsyncIterable<readonly Candidate[]> {
     let batch: Candidate[] = [];
-    for await (const page of this.run.snapshot.read(queue, period)) {
+    for await (const page of pages) {
       for (const message of page) {
-        const listeners = this.run.listeners.of(message).filter(isWanted);
+        const listeners = message.topic === this.topic ? this.run.listeners.of(message).filter(isWanted) : [];
         if (listeners.length > 0) batch.push(await Candidate.of(message, listeners));
         if (batch.length < MESSAGES_PER_READ) continue;
         yield batch;

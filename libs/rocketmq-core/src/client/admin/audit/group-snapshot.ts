@@ -19,7 +19,8 @@ import { queueKey } from '../../message-queues.js';
 import type { MessageSelector } from '../../message-selector.js';
 import type { ReceivedMessage } from '../../message-types.js';
 import type { StorePeriod } from '../../reading/message-criteria.js';
-import { storedMessage } from '../../received-message.js';
+import { propertyIn, storedMessage } from '../../received-message.js';
+import { REDRIVEN_FROM } from '../../reserved-names.js';
 import type { AdminCall, AdminCallLimits } from '../admin-call.js';
 import type { ScopedBroker } from '../broker-scope.js';
 import { brokerFailure } from '../cluster-result.js';
@@ -28,7 +29,7 @@ import type { GroupAdmin } from '../groups.js';
 import { findUnindexed } from '../notices.js';
 import { gapEndOf } from '../reset-gap.js';
 import type { StoreReader, TopicQueue } from '../store-reader.js';
-import { type Fate, fatesOf, type PassedMessage, sharedScans } from './message-fates.js';
+import { type Fate, fatesOf, namesLetterOf, type PassedMessage, sharedScans } from './message-fates.js';
 
 export interface SnapshotParts {
   readonly call: AdminCall;
@@ -65,7 +66,9 @@ export class GroupSnapshot {
   /** The topics in which a search by id has failed. */
   private readonly unsearchable = new Set<string>();
   private readonly queues = new Map<string, BrokerQueue[]>();
-  private readonly offsets = new Map<string, number>();
+  /** The group has finished the messages of a queue below `end`, except those that it has popped and not acknowledged. */
+  private readonly progress = new Map<string, { readonly end: number; readonly leased: ReadonlySet<number> }>();
+  private readonly retryQueues: BrokerQueue[] = [];
   private readonly retryTopics = new Map<ScopedBroker, string[]>();
   private readonly leaseLogs = new Map<ScopedBroker, TopicQueue[]>();
   private readonly selection: MemberSubscriptions;
@@ -115,21 +118,35 @@ export class GroupSnapshot {
     return this.queues.get(topic) ?? [];
   }
 
-  /** Whether the committed offset of the group had passed the message. */
+  /** Whether the group had acknowledged the message, or its committed offset had passed it. */
   isPassed({ queue, queueOffset }: { readonly queue: MessageQueue; readonly queueOffset: number }): boolean {
-    return queueOffset < (this.offsets.get(queueKey(queue)) ?? 0);
+    const progress = this.progress.get(queueKey(queue));
+    return progress !== undefined && queueOffset < progress.end && !progress.leased.has(queueOffset);
   }
 
   /** Returns the messages of a period to which the group subscribes, the oldest first. Each page arrives in a new turn of the event loop. */
-  async *read(stored: BrokerQueue, period: StorePeriod): AsyncIterable<readonly ReceivedMessage[]> {
+  read(stored: BrokerQueue, period: StorePeriod): AsyncIterable<readonly ReceivedMessage[]> {
+    return this.readSelected(stored, period, (record) => this.selection.selects(record));
+  }
+
+  /** Returns the group's dead letters that were resent to its retry topics in a period, and their retries. */
+  async *readResent(period: StorePeriod): AsyncIterable<readonly ReceivedMessage[]> {
+    const isResent = (record: MessageExt) => namesLetterOf(propertyIn(record, REDRIVEN_FROM) ?? '', this.options.group, this.parts.call);
+    for (const stored of this.retryQueues) yield* this.readSelected(stored, period, isResent);
+  }
+
+  private async *readSelected(
+    stored: BrokerQueue,
+    period: StorePeriod,
+    selects: (record: MessageExt) => boolean,
+  ): AsyncIterable<readonly ReceivedMessage[]> {
     const { store } = this.parts;
     const { broker, queue } = stored;
     const { begin = 0, end = Infinity } = period;
     if (this.silent.has(broker.address) || end < begin) return;
     try {
       const range = await store.rangeInPeriod(broker.address, stored, { ...period, ...this.limits });
-      const isWanted = (record: MessageExt) =>
-        record.storeTimestamp >= begin && record.storeTimestamp <= end && this.selection.selects(record);
+      const isWanted = (record: MessageExt) => record.storeTimestamp >= begin && record.storeTimestamp <= end && selects(record);
       for await (const page of store.pages(range, this.limits)) yield* this.expand(page.filter(isWanted), queue);
     } catch (error) {
       this.fail(broker, `the topic ${queue.topic}`, error);
@@ -208,8 +225,13 @@ export class GroupSnapshot {
   }
 
   private async readOffsets({ address }: ScopedBroker, topic: string): Promise<void> {
-    for (const { queue, offsets } of await this.parts.groups.backlogAt(address, this.options.group, topic, this.limits))
-      this.offsets.set(queueKey(queue), offsets.consumerOffset);
+    const options = { ...this.limits, withAllLeases: true };
+    for (const { queue, offsets } of await this.parts.groups.backlogAt(address, this.options.group, topic, options)) {
+      const { consumerOffset, doneCount = 0, leases } = offsets;
+      // Apache and earlier releases list no leases.
+      const end = leases === undefined || leases.length === 0 ? consumerOffset : consumerOffset + doneCount + leases.length;
+      this.progress.set(queueKey(queue), { end, leased: new Set(leases?.map(({ queueOffset }) => queueOffset)) });
+    }
   }
 
   private async readRetryOffsets(broker: ScopedBroker): Promise<void> {
@@ -219,7 +241,9 @@ export class GroupSnapshot {
     const topics: string[] = [];
     for (const topic of [retryTopic(group), ...popped.filter((name) => topicProblem(name) === undefined)]) {
       try {
-        if ((await store.queues(broker.address, topic, this.limits)).length > 0) await this.readOffsets(broker, topic);
+        const queues = await store.queues(broker.address, topic, this.limits);
+        if (queues.length > 0) await this.readOffsets(broker, topic);
+        this.retryQueues.push(...queues.map((queue) => ({ ...queue, broker })));
         topics.push(topic);
       } catch (error) {
         // A group that shares queues has POP retries only for a while after a switch, so it need not have the permission.

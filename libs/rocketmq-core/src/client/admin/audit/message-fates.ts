@@ -89,6 +89,10 @@ function beginOf(records: readonly { readonly storeTimestamp: number }[]): numbe
 
 const letterPlaceIn = (redrivenFrom: string): string => redrivenFrom.slice(redrivenFrom.indexOf('@') + 1);
 
+/** A message that another group has resent to the topic names a place among the letters of that group. */
+export const namesLetterOf = (redrivenFrom: string, group: string, call: AdminCall): boolean =>
+  [group, call.nameInCluster(group)].some((name) => redrivenFrom.startsWith(`${dlqTopic(name)}@`));
+
 /** Returns the fates by message id. A message without one has been consumed or skipped. */
 export async function fatesOf(messages: readonly PassedMessage[], source: FateSource): Promise<ReadonlyMap<string, Fate>> {
   const search = new FateSearch(messages, source);
@@ -143,7 +147,7 @@ class FateSearch {
         this.notePassed(site, id, copy);
         if (pops) this.places.set(this.placeOf(queue, copy.queueOffset), id);
         const from = propertyIn(copy, REDRIVEN_FROM) ?? '';
-        if (this.namesOwnLetter(from)) this.resent.add(letterPlaceIn(from));
+        if (namesLetterOf(from, group, call)) this.resent.add(letterPlaceIn(from));
       });
     }
   }
@@ -164,13 +168,13 @@ class FateSearch {
 
   /** Finds the letters that were resent to their topic. The group also receives a copy that was made from the letter of another group. */
   async readResent(site: Site): Promise<void> {
-    const { pops, scans } = this.source;
+    const { call, group, pops, scans } = this.source;
     const unresent = [...this.letters.values()].flat().filter((letter) => !this.isResent(letter));
     if (unresent.length === 0) return;
     const visit = (copy: MessageExt, queue: MessageQueue) => {
       const [id, from = ''] = [this.idOf(copy), propertyIn(copy, REDRIVEN_FROM)];
       if (id === undefined) return;
-      const isOwn = this.namesOwnLetter(from);
+      const isOwn = namesLetterOf(from, group, call);
       const isBefore = (letter: Letter) =>
         (isOwn && letter.places.includes(letterPlaceIn(from))) ||
         (letter.storeTimestamp < copy.storeTimestamp && letter.redrivenFrom !== from);
@@ -228,12 +232,6 @@ class FateSearch {
     for (const topic of new Set(site.leaseLogs.map(({ queue }) => queue.topic)))
       await this.scan(site, topic, visit, { shared: this.source.scans.leases });
     for (const [lease, id] of leases) if (!acknowledged.has(lease)) this.settle(id, 'waiting');
-  }
-
-  /** A message that another group has resent to the topic names a place among the letters of that group. */
-  private namesOwnLetter(redrivenFrom: string): boolean {
-    const { call, group } = this.source;
-    return [group, call.nameInCluster(group)].some((name) => redrivenFrom.startsWith(`${dlqTopic(name)}@`));
   }
 
   /** Returns the deliveries of the wanted messages to which a record refers, each with its message id. */
