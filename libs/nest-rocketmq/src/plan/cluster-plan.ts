@@ -103,10 +103,13 @@ function importFileOf(
 }
 
 function tableOf({ topics, groups, permissions }: PlanContent): string {
+  const isWritable = (topic: string) =>
+    permissions.some(({ resource, actions }) => resource === `Topic:${topic}` && actions.includes('Pub'));
+  const senderOf = (topic: string) => (isWritable(topic) ? 'this application' : 'nobody (list it in topics, or name its senders)');
   return [
     columns([
-      ['Topic', 'Message type', 'Queues'],
-      ...topics.map(({ topic, type = 'NORMAL (not declared)', queues }) => [topic, type, String(queues)]),
+      ['Topic', 'Message type', 'Queues', 'Who may send'],
+      ...topics.map(({ topic, type = 'NORMAL (not declared)', queues }) => [topic, type, String(queues), senderOf(topic)]),
     ]),
     columns([['Group', 'Delivery'], ...groups.map(({ group, orderly }) => [group, orderly ? 'ordered' : 'concurrent'])]),
     columns([['Resource', 'Actions'], ...permissions.map(({ resource, actions }) => [resource, actions.join(', ')])]),

@@ -111,13 +111,19 @@ describe('clusterPlan', () => {
       controllers: [Prices],
     }).compile();
 
+  it("lets the application send to a listener's topic that a feature lists", async () => {
+    const imports = [RocketMQModule.forRoot({ namesrvAddr: '127.0.0.1:9876' }), RocketMQModule.forFeature({ topics: ['prices'] })];
+    const app = await Test.createTestingModule({ imports, controllers: [Prices] }).compile();
+    expect(clusterPlan(app).permissions).toContainEqual({ resource: 'Topic:prices', actions: ['Pub', 'Sub'] });
+  });
+
   it('lists what the listeners and the option topics declare, without a start', async () => {
     const app = await compiled({ topics: [{ ...topics.change, writeQueueNums: 2, readQueueNums: 2 }, 'logs'], role: () => false });
-    expect(clusterPlan(app, { cluster: 'East' }).toTable()).toBe(`Topic      Message type           Queues
-changes    FIFO                   2
-logs       NORMAL (not declared)  8
-prices     NORMAL (not declared)  8
-reminders  DELAY                  8
+    expect(clusterPlan(app, { cluster: 'East' }).toTable()).toBe(`Topic      Message type           Queues  Who may send
+changes    FIFO                   2       this application
+logs       NORMAL (not declared)  8       this application
+prices     NORMAL (not declared)  8       nobody (list it in topics, or name its senders)
+reminders  DELAY                  8       nobody (list it in topics, or name its senders)
 
 Group                 Delivery
 history               ordered
