@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import { queryErrorText, withQueryCause } from './query-errors.js';
 
 /** The body of a message that its codec cannot read. */
@@ -13,9 +14,14 @@ export class HandlerTimeoutError extends Error {
   }
 }
 
-/** An idempotent listener has already handled the request, so its work is done, but there is no stored reply to repeat. */
+/** The work of a request is done, but there is no reply: it could not be sent, or it was not stored for this duplicate. */
 export class AlreadyHandledError extends Error {
   override readonly name = 'AlreadyHandledError';
+}
+
+/** A request has not run, because an earlier one with another topic, tag, pattern or payload has used its idempotency key. */
+export class RequestConflictError extends Error {
+  override readonly name = 'RequestConflictError';
 }
 
 /** A listener lacks a setting or has an invalid one. Thrown at start, before any listener consumes. */
@@ -88,6 +94,10 @@ export const OR_WITHOUT_TRANSACTION =
   '. In a listener, you can instead set @Idempotent({ transaction: false }), which runs the code unchanged, but repeats the writes and sends of a call that fails or crashes';
 
 export const joinRefusal = (text: string): JoinRefusedError => new JoinRefusedError(text + OR_WITHOUT_TRANSACTION);
+
+/** An error from another realm, as under Jest, is not an instance of Error. */
+export const isError = (value: unknown): value is Error =>
+  typeof value === 'object' && (value instanceof Error || types.isNativeError(value));
 
 /** Any thrown value as an Error. */
 export function asError(thrown: unknown): Error {

@@ -1,13 +1,9 @@
-import { types } from 'node:util';
 import { Logger } from '@nestjs/common';
 import { isObservable } from 'rxjs';
-import { errorText } from '../common/errors.js';
+import { isError } from '../common/errors.js';
 import { isPromise } from 'rocketmq-core/internal/base';
 import type { ListenerSettings } from './listener-options.js';
 import { isRefusal } from './outcome.js';
-
-/** An error from another realm, as under Jest, is not an instance of Error. */
-const isError = (value: unknown): boolean => value instanceof Error || types.isNativeError(value);
 
 /** Recognizes a failed result of `Promise.allSettled`. */
 const isRejection = (value: unknown): boolean => typeof value === 'object' && value !== null && 'reason' in value && isError(value.reason);
@@ -29,7 +25,6 @@ function failureFlag(value: unknown): string | undefined {
  * @param isReply whether the value answers a request, in which case `false` or a list of results is ordinary data
  */
 function apparentFailure(value: unknown, isReply: boolean, isBatch: boolean): string | undefined {
-  if (isError(value)) return 'an error';
   const items: readonly unknown[] = Array.isArray(value) ? value : [];
   if (items.some(isPending)) return 'an array of promises or streams without awaiting them (use Promise.all or forkJoin)';
   if (items.some((one) => wrapsRefusal(one) || (!isBatch && isRefusal(one)))) return 'Retry or Reject inside another value';
@@ -37,7 +32,7 @@ function apparentFailure(value: unknown, isReply: boolean, isBatch: boolean): st
   if (value === false) return 'false';
   const flagged = failureFlag(value) ?? (isBatch ? items.map(failureFlag).find(Boolean) : undefined);
   if (flagged !== undefined) return flagged;
-  const hasFailure = items.some((one) => one === false || isError(one) || isRejection(one));
+  const hasFailure = items.some((one) => one === false || (!isBatch && isError(one)) || isRejection(one));
   return hasFailure ? 'an array that contains an error or false' : undefined;
 }
 
@@ -49,23 +44,10 @@ export class ApparentFailures {
 
   checkValue(value: unknown, isReply: boolean): void {
     const what = value === undefined ? undefined : apparentFailure(value, isReply, this.settings.batch !== undefined);
-    if (what === undefined) return;
-    const remedy = 'to report a failure, throw an error, or return Retry() or Reject(). Otherwise, return nothing';
-    this.warnOnce(what, `returned ${what}, which counts as a success and consumes the message: ${remedy}`);
-  }
-
-  noteHiddenError(error: unknown): void {
-    const cause = isError(error) ? errorText(error as Error) : 'a value that is not an Error was thrown';
-    this.warnOnce(
-      'hidden error',
-      `has failed (${cause}), but an interceptor has turned the error into a success, which consumes the message. ` +
-        'Make the interceptor rethrow the error to have such a message redelivered, or emit Ack to skip it',
-    );
-  }
-
-  private warnOnce(kind: string, text: string): void {
+    if (what === undefined || this.warned.has(what)) return;
+    this.warned.add(what);
     const { name } = this.settings;
-    if (!this.warned.has(kind)) new Logger(name).warn(`${name} ${text}`);
-    this.warned.add(kind);
+    const remedy = 'to report a failure, throw an error, or return Retry() or Reject(). Otherwise, return nothing';
+    new Logger(name).warn(`${name} returned ${what}, which counts as a success and consumes the message: ${remedy}`);
   }
 }

@@ -28,7 +28,7 @@ export abstract class CallRecord {
   methodValue?: unknown;
   /** Whether the handler method was called. */
   entered = false;
-  /** Whether the pipeline has asked for the method's result and has not received any. @internal */
+  /** Whether the pipeline has asked for the method's result, and has received neither that nor an outcome. @internal */
   isResultPending?: boolean;
   /** The payloads of a batch in the order of its messages. This is a copy, because the handler may sort its array. */
   payloads?: readonly unknown[];
@@ -37,7 +37,7 @@ export abstract class CallRecord {
 
   /** Whether the method or an enhancer has failed, even if a filter or an interceptor has ended that failure. */
   get hasFailed(): boolean {
-    return this.hasMethodFailed === true || this.caught !== undefined;
+    return this.hasMethodFailed === true || this.caught !== undefined || this.passing !== undefined;
   }
 
   /** An interceptor may repeat the call of the method, which then decides anew. */

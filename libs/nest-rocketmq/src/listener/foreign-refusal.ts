@@ -1,7 +1,7 @@
 // A method can refuse a message in a form that is no outcome: as a listener of the client or of Java does, or with a `Retry` or `Reject` that has
 // lost its brand in a worker thread, in `@TransformInstanceToPlain()` or in JSON. Taking that for an ordinary result would acknowledge the message.
 import type { CallRecord } from './call-record.js';
-import { Ack, CLONE_MARK, isOutcome, Reject, Retry, type Outcome, type RetryOptions } from './outcome.js';
+import { Ack, CLONE_MARK, isOutcome, isReturnedError, Reject, Retry, type Outcome, type RetryOptions } from './outcome.js';
 
 type Fields = RetryOptions & { readonly reason?: string } & Readonly<Record<string, unknown>>;
 
@@ -23,9 +23,14 @@ const retryOf = ({ delayMs, delayLevel }: Fields): Outcome =>
 const foreignFailure = Symbol.for('nest-rocketmq.foreign-failure');
 
 /** These results are how the client's and Java's listeners report an error, so they get the `backoff` of the retry policy, as a thrown error does. */
-const failureOf = (fields: Fields): Outcome => Object.assign({ [foreignFailure]: true }, retryOf(fields));
+const failureOf = (fields: Fields, error?: Error): Outcome => Object.assign({ [foreignFailure]: error }, retryOf(fields));
 
 export const isForeignFailure = (outcome: Outcome): boolean => foreignFailure in outcome;
+
+/** The error that a batch has returned in the place of one message. */
+export const listedErrorOf = (outcome: Outcome): Error | undefined => (outcome as { readonly [foreignFailure]?: Error })[foreignFailure];
+
+const listedRefusal = (one: unknown): Outcome | undefined => (isReturnedError(one) ? failureOf({}, one) : refusalIn(one, false));
 
 function refusalIn(value: unknown, isReply: boolean): Outcome | undefined {
   if (!isReply && JAVA_RETRIES.includes(value)) return failureOf({});
@@ -43,8 +48,7 @@ export function withForeignRefusals(result: unknown, { response, payloads }: Pic
   if (result === undefined) return result;
   const refusal = refusalIn(result, response !== undefined);
   if (refusal !== undefined || payloads === undefined) return refusal ?? result;
-  if (Array.isArray(result))
-    return result.some((one) => refusalIn(one, false)) ? result.map((one: unknown) => refusalIn(one, false) ?? one) : result;
+  if (Array.isArray(result)) return result.some(listedRefusal) ? result.map((one: unknown) => listedRefusal(one) ?? one) : result;
   if (!hasFormOfResult(result)) return result;
   const { ackIndex } = result;
   return typeof ackIndex === 'number' ? payloads.map((_, at) => (at <= ackIndex ? Ack : failureOf(result))) : result;

@@ -36,7 +36,8 @@ export const outcomeTable: Readonly<Record<DeliveryEnd, OutcomeRow>> = {
     fate: 'consumed',
     policyAsked: false,
     logged: 'no',
-    means: 'The handler returned a value other than `Ack`, `Retry` or `Reject`, and any promise or stream that it returned completed.',
+    means:
+      'The handler returned a value other than an error, `Ack`, `Retry` or `Reject`, and any promise or stream that it returned completed.',
   },
   'returned Ack': { fate: 'consumed', policyAsked: false, logged: 'no', means: 'The handler acknowledged the message explicitly.' },
   'returned Retry': {
@@ -87,7 +88,7 @@ export const outcomeTable: Readonly<Record<DeliveryEnd, OutcomeRow>> = {
     fate: 'retry',
     policyAsked: true,
     logged: 'warn',
-    means: 'The handler, a decorator around it, or a guard, interceptor or filter threw any other error.',
+    means: 'The handler, a decorator around it, or a guard, interceptor or filter threw any other error, or the handler returned one.',
   },
   'no listener': {
     fate: 'dead letter',

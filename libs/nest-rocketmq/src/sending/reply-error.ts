@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isNativeError } from 'node:util/types';
 import { RpcException } from '../compat/microservices.js';
 import type { ReplyMessage } from 'rocketmq-core/client';
-import { AlreadyHandledError } from '../common/errors.js';
+import { AlreadyHandledError, isError, RequestConflictError } from '../common/errors.js';
 import type { CallState } from '../listener/call-state.js';
+import { isOfHttpClient, plainErrorOf } from '../topics/json-errors.js';
 import { queryErrorText, withoutQuotedValues } from '../common/query-errors.js';
 
 /** This property marks a reply with an error instead of a result. Clients in other languages see an ordinary reply. */
@@ -26,24 +26,41 @@ const ALREADY_HANDLED = {
   message: 'the request has already been handled and its work is done, but its reply was not stored',
 } satisfies ReplyError;
 
+const CONFLICT = {
+  status: 'error',
+  code: 'ROCKETMQ_REQUEST_CONFLICT',
+  message: 'the request has not run, because a request with another topic, tag, pattern or payload has used its idempotency key',
+} satisfies ReplyError;
+
 export const alreadyHandledException = (): Error => new RpcException({ ...ALREADY_HANDLED });
 
-/** The error has no code and is not an RpcException. A handler that passes it on would otherwise tell its caller that its own work is done. */
-const alreadyHandledIn = (error: unknown): Error | undefined =>
-  (Object(error) as Partial<ReplyError>).code === ALREADY_HANDLED.code ? new AlreadyHandledError(ALREADY_HANDLED.message) : undefined;
+export const conflictException = (): Error => new RpcException({ ...CONFLICT });
+
+/** What the caller gets instead of a reply that cannot be sent. It must not look like a failure whose work was rolled back. */
+export const unsentReplyError = ({ hasFailed, isResultPending }: CallState): ReplyError =>
+  hasFailed || isResultPending === true
+    ? INTERNAL_ERROR
+    : { ...ALREADY_HANDLED, message: 'the request has been handled and its work is done, but its reply could not be sent' };
+
+/** These errors have no code and are no RpcExceptions. A handler that passes one on would otherwise tell its caller the same about its own work. */
+function typedErrorIn(error: unknown): Error | undefined {
+  const { code, message } = Object(error) as Partial<ReplyError>;
+  if (code === CONFLICT.code) return new RequestConflictError(message);
+  return code === ALREADY_HANDLED.code ? new AlreadyHandledError(message) : undefined;
+}
 
 /** The error in a reply; undefined for a reply with a result. */
 export function errorOfReply({ body, properties }: Pick<ReplyMessage, 'body' | 'properties'>): Error | undefined {
   if (!properties.has(ERROR_PROPERTY)) return undefined;
   const error = parsed(body);
-  return alreadyHandledIn(error) ?? new RpcException(error);
+  return typedErrorIn(error) ?? new RpcException(error);
 }
 
 /** The error in a reply, as a client of Nest's own transports gets it; undefined for a reply with a result. */
 export function nestErrorOfReply({ body, properties }: Pick<ReplyMessage, 'body' | 'properties'>): { readonly error: unknown } | undefined {
   if (!properties.has(ERROR_PROPERTY)) return undefined;
   const error: unknown = JSON.parse(body.toString('utf8'));
-  return { error: alreadyHandledIn(error) ?? error };
+  return { error: typedErrorIn(error) ?? error };
 }
 
 function parsed(body: Buffer): object | string {
@@ -122,10 +139,12 @@ function fromException(error: Error, said: unknown): ReplyError {
   };
 }
 
-/** The error of a query has the statement and its parameters among its fields. */
-function withoutQueries(_name: string, value: unknown): unknown {
+/** The error of a query has the statement and its parameters among its fields, and that of an HTTP client has the request. */
+function withoutQueries(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
+  const original = this[name];
+  if (isError(original) && isOfHttpClient(original)) return plainErrorOf(original);
   if (typeof value === 'string') return withoutQuotedValues(value);
-  const message = value instanceof Error || isNativeError(value) ? queryErrorText(value) : undefined;
+  const message = isError(value) ? queryErrorText(value) : undefined;
   return message === undefined ? value : { message, code: (value as Partial<ReplyError>).code };
 }
 

@@ -28,9 +28,11 @@ describe.each<[string, (body: string) => unknown]>([
     expect(decode('1234567890123456789')).toBe('1234567890123456789');
   });
 
-  it('keeps every number that JavaScript has written, and the digits in strings', () => {
-    const payload = [2 ** 53, 2 ** 63, -1e20, 1e21, 1 / 3, 1_700_000_000_000_000, 'a":1234567890123456789'];
+  it('keeps the numbers whose digits have exactly their value, and the digits in strings', () => {
+    const payload = [2 ** 53, -1e20, 1e21, 1 / 3, 1_700_000_000_000_000, 'a":1234567890123456789'];
     expect(decode(JSON.stringify(payload))).toEqual(payload);
+    // JavaScript prints 2⁶³ with these digits.
+    expect(decode('[9223372036854776000]')).toEqual(['9223372036854776000']);
   });
 
   it.each([

@@ -62,10 +62,11 @@ function withLongsAsText(text: string, isText: (token: string) => boolean): unkn
   return JSON.parse(text.replace(STRING_OR_NUMBER, (token) => (isText(token) ? `"${token}"` : token)));
 }
 
-/** A number that JavaScript has written reads back with the same digits, so it stays a number. */
-const wouldChange = (token: string): boolean => isLong(token) && String(Number(token)) !== token;
+/** A number can print the same digits without having their value, and the other way round. It stays a number only if both agree. */
+const wouldChange = (token: string): boolean =>
+  isLong(token) && (String(Number(token)) !== token || BigInt(Number(token)) !== BigInt(token));
 
-/** Returns an integer as a string if its digits would change otherwise. @throws SyntaxError */
+/** Returns an integer as a string if its value or its digits would change otherwise. @throws SyntaxError */
 export const parseJson = (text: string): unknown => withLongsAsText(text, wouldChange);
 
 /** Returns every integer beyond ±(2⁵³−1) as a string. @throws SyntaxError */

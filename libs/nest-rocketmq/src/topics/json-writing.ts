@@ -2,6 +2,7 @@
 import { types } from 'node:util';
 import { InvalidInput, isInvalidInput } from 'rocketmq-core/client';
 import { isPromise } from 'rocketmq-core/internal/base';
+import { needsPlainForm, withPlainErrors } from './json-errors.js';
 
 const FIELD = 'payload';
 
@@ -19,35 +20,56 @@ interface Inspected {
   readonly [key: string]: unknown;
 }
 
+/** What a search for losses accepts, and what else it has found. */
+interface Search {
+  readonly acceptsNonFinite: boolean;
+  hasNonFinite: boolean;
+  hasError: boolean;
+}
+
+const newSearch = (acceptsNonFinite: boolean): Search => ({ acceptsNonFinite, hasNonFinite: false, hasError: false });
+
 const loss = (what: string, remedy: string): Loss => ({ what, remedy, steps: [] });
 
 /** Follows the same members as `JSON.stringify`, which has already shown that they form no cycle. */
-function lossIn(value: unknown, key: string | number): Loss | undefined {
-  if (typeof value === 'number') return Number.isFinite(value) ? undefined : loss('not a finite number', 'send a finite number or null');
+function lossIn(value: unknown, key: string | number, search: Search): Loss | undefined {
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : nonFiniteLoss(search);
   if (typeof value !== 'object' || value === null) return undefined;
   const { toJSON } = value as Inspected;
-  if (typeof toJSON !== 'function') return lossInMembers(value);
+  if (typeof toJSON !== 'function') return lossInMembers(value, search);
   if (types.isDate(value)) return Number.isNaN(value.getTime()) ? loss('an invalid Date', 'send a valid date or null') : undefined;
-  if (Buffer.isBuffer(value)) return undefined;
+  if (Buffer.isBuffer(value) || notesError(value, search)) return undefined;
   const json: unknown = toJSON.call(value, String(key));
-  return typeof json === 'object' && json !== null ? lossInMembers(json) : lossIn(json, key);
+  return typeof json === 'object' && json !== null ? lossInMembers(json, search) : lossIn(json, key, search);
 }
 
-function lossInMembers(value: object): Loss | undefined {
+function nonFiniteLoss(search: Search): Loss | undefined {
+  search.hasNonFinite = true;
+  return search.acceptsNonFinite ? undefined : loss('not a finite number', 'send a finite number or null');
+}
+
+function notesError(value: object, search: Search): boolean {
+  const isFound = Object.getPrototypeOf(value) !== Object.prototype && needsPlainForm(value);
+  search.hasError ||= isFound;
+  return isFound;
+}
+
+function lossInMembers(value: object, search: Search): Loss | undefined {
   if (Array.isArray(value)) {
     for (let index = 0; index < value.length; index += 1) {
-      const found = lossIn(value[index], index);
+      const found = lossIn(value[index], index, search);
       if (found !== undefined) return within(index, found);
     }
     return undefined;
   }
+  if (notesError(value, search)) return undefined;
   const object = value as Inspected;
   let isEmpty = true;
   // V8 runs this form of the loop without allocating a list of the keys.
   for (const key in object) {
     if (!Object.prototype.hasOwnProperty.call(object, key)) continue;
     isEmpty = false;
-    const found = lossIn(object[key], key);
+    const found = lossIn(object[key], key, search);
     if (found !== undefined) return within(key, found);
   }
   return isEmpty ? lostContent(object) : undefined;
@@ -69,9 +91,9 @@ function within(key: string | number, found: Loss): Loss {
   return found;
 }
 
-function stringified(payload: unknown): string {
+function withErrorsStringified(payload: unknown): string {
   try {
-    return JSON.stringify(payload);
+    return JSON.stringify(payload, withPlainErrors);
   } catch (cause) {
     if (!String(cause).includes('serialize a BigInt')) throw cause;
     throw new TypeError('the payload contains a BigInt, which JSON cannot represent: convert it to a string, or use another codec', {
@@ -80,12 +102,21 @@ function stringified(payload: unknown): string {
   }
 }
 
+/** A replacer makes JSON several times slower, so it is used only when it is needed. The cycle may be inside an error. */
+function stringified(payload: unknown): string {
+  try {
+    return JSON.stringify(payload);
+  } catch {
+    return withErrorsStringified(payload);
+  }
+}
+
 /** @throws InvalidInput, which names the path of a value that would be lost; TypeError for a BigInt or a cycle */
 export function jsonBytes(payload: unknown): Buffer {
   const text = stringified(payload ?? null);
-  const body = Buffer.from(text);
-  const found = text.includes('null') || text.includes('{}') ? lossIn(payload, '') : undefined;
-  if (found === undefined) return body;
+  const search = newSearch(false);
+  const found = lossIn(payload, '', search);
+  if (found === undefined) return Buffer.from(search.hasError ? withErrorsStringified(payload) : text);
   const subject = found.steps.length === 0 ? 'the payload' : `the field ${found.steps.reverse().join('.')} of the payload`;
   throw new InvalidInput(FIELD, `${subject} is ${found.what}, which JSON would lose: ${found.remedy}, or use another codec`);
 }
@@ -95,9 +126,28 @@ export function jsonBytes(payload: unknown): Buffer {
  * else to it, so a refused payload is encoded again in the form that JSON gives it.
  */
 export function encodedDespiteLoss<T>(payload: unknown, encode: (payload: unknown) => T | Promise<T>): T | Promise<T> {
+  return encodedAgainIf((error) => isInvalidInput(error) && error.field === FIELD, payload, encode);
+}
+
+/** Encodes a reply. If that fails, the numbers that are not finite become `null`, as in Nest's transports, unless JSON would lose more. */
+export function encodedWithNulls<T>(reply: unknown, encode: (payload: unknown) => T | Promise<T>): T | Promise<T> {
+  const losesOnlyNumbers = () => {
+    // This throws for a cycle, in which the search would not end.
+    stringified(reply);
+    const search = newSearch(true);
+    return lossIn(reply, '', search) === undefined && search.hasNonFinite;
+  };
+  return encodedAgainIf(losesOnlyNumbers, reply, encode);
+}
+
+function encodedAgainIf<T>(
+  mayHelp: (error: unknown) => boolean,
+  payload: unknown,
+  encode: (payload: unknown) => T | Promise<T>,
+): T | Promise<T> {
   const again = (error: unknown) => {
-    if (!isInvalidInput(error) || error.field !== FIELD) throw error;
-    return encode(JSON.parse(JSON.stringify(payload)));
+    if (!mayHelp(error)) throw error;
+    return encode(JSON.parse(withErrorsStringified(payload)));
   };
   try {
     const encoded = encode(payload);

@@ -140,7 +140,7 @@ describe('the setup of the modules', () => {
 
 describe('a return value that looks like a failure', () => {
   const error = new Error('busy');
-  const values = [true, [1], error, error, false, [{ status: 'rejected', reason: error }]];
+  const values = [true, [1], false, false, [{ status: 'rejected', reason: error }]];
   const wrapping: NestInterceptor = { intercept: (_, next) => next.handle().pipe(map((data: unknown) => ({ data }))) };
 
   it.each([
@@ -160,8 +160,26 @@ describe('a return value that looks like a failure', () => {
     await (await templateOf([Billing])).sendBatch(topic, [...values.keys()]);
     await testing.drain();
     const named = linesWith('counts as a success').map((line) => /Billing.bill returned (.*?),/.exec(line)?.[1]);
-    expect(named.sort()).toEqual(['an array that contains an error or false', 'an error', 'false']);
+    expect(named.sort()).toEqual(['an array that contains an error or false', 'false']);
   });
+
+  it.each([UseInterceptors(), UseInterceptors(wrapping), Idempotent()].map((decorator, at) => [at, decorator] as const))(
+    'fails only the message of a batch for which it is an error (%d)',
+    async (at, decorator: MethodDecorator) => {
+      const topic = `listed-error-${at}`;
+      class Billing {
+        @decorator
+        @RocketMQListener({ topic, group: topic, consumeFrom: 'first', batch: { size: 3 }, retry: { rejectOn: [RangeError] } })
+        bill(orders: unknown) {
+          return (orders as number[]).map((order) => (order === 2 ? new RangeError('no card') : order));
+        }
+      }
+      await (await templateOf([Billing])).sendBatch(topic, [1, 2, 3]);
+      await testing.drain();
+      expect((await testing.published(`%DLQ%${topic}`)).map(({ payload }) => payload)).toEqual([2]);
+      expect(linesWith('counts as a success')).toEqual([]);
+    },
+  );
 
   it('accepts false as the reply to a request', async () => {
     class Stock {
@@ -176,10 +194,8 @@ describe('a return value that looks like a failure', () => {
 });
 
 describe('a send', () => {
-  it.each<[string, unknown]>([
-    ['already JSON text', '{"id":1}'],
-    ['type Error', { error: new Error('busy') }],
-  ])('warns once about a payload that JSON changes (%s)', async (text, payload) => {
+  it('warns once about a payload that is JSON text already', async () => {
+    const [text, payload] = ['already JSON text', '{"id":1}'];
     const template = await templateOf();
     for (const tag of ['a', 'a', 'b']) await template.send('mails', payload, { tag });
     expect(linesWith('the payload for mails')).toEqual([expect.stringContaining(text)]);

@@ -25,6 +25,7 @@ import {
   EMPTY,
   finalize,
   lastValueFrom,
+  first,
   map,
   mergeMap,
   NEVER,
@@ -64,6 +65,7 @@ const endings: [name: string, end: () => unknown, result: Result][] = [
   ['data that contains an outcome', () => ({ sent: true, firstTry: Retry() }), 'consumed'],
   ['a foreign stream', () => foreign, 'consumed'],
   ['an exception', fail, 'error'],
+  ['a returned error', () => new Error('the work failed'), 'error'],
   ['a rejection', () => Promise.resolve().then(fail), 'error'],
   ['a stream that fails after Ack', () => of(Ack).pipe(concatWith(failing)), 'error'],
   ['a foreign error', () => foreign.pipe(map(fail)), 'error'],
@@ -268,14 +270,6 @@ async function reportsOf(place: Place, enhancers: MethodDecorator[], method: (pa
 
 const fatesOf = async (...given: Parameters<typeof reportsOf>) => (await reportsOf(...given)).map((report) => report?.fate);
 
-async function warningsDuring(work: () => Promise<unknown>): Promise<string[]> {
-  const warn = Reflect.get(Logger.prototype, 'warn');
-  const warnings: string[] = [];
-  Logger.prototype.warn = (text: unknown) => void warnings.push(String(text));
-  await work().finally(() => (Logger.prototype.warn = warn));
-  return warnings;
-}
-
 describe.each<Place>([
   { name: 'a provider', declare: RocketMQListener },
   {
@@ -347,31 +341,45 @@ describe.each<Place>([
 
   const envelope = (next: CallHandler) => next.handle().pipe(map((data: unknown) => ({ data })));
   const recovering = (value: unknown) => (next: CallHandler) => next.handle().pipe(catchError(() => of(value)));
-  it.each<[string, Intercept[], number]>([
-    ["turns the method's error into a value", [recovering({ success: false })], 1],
-    ["turns another one's exception into a value", [recovering({ success: false }), throwing(busy)], 1],
-    ['turns the error into Ack', [envelope, recovering(Ack)], 0],
-    ['repeats the method successfully', [(next) => next.handle().pipe(retry(1))], 0],
-  ])('consumes the messages if an interceptor %s, and warns only about a hidden error', async (_, all, warningCount) => {
+  /** Fails once for each message, and then has the result in its cache. */
+  const failingOnce = (): Intercept => {
+    const seen = new WeakSet<object>();
+    return () => (seen.has(currentDelivery()!) ? of(1) : (seen.add(currentDelivery()!), failing));
+  };
+  const repeating: Intercept = (next) => next.handle().pipe(retry(1));
+  it.each<[string, string, Intercept[]]>([
+    ['retry', "turns the method's error into a value", [recovering({ success: false })]],
+    ['retry', "turns another one's exception into a value", [recovering({ success: false }), throwing(busy)]],
+    ['retry', 'emits the error as a value', [recovering(new Error('failed'))]],
+    ['dead letter', "turns the error into a client's result", [recovering({ deadLetter: true })]],
+    ['consumed', 'turns the error into Ack', [envelope, recovering(Ack)]],
+    ['consumed', 'repeats the method successfully', [repeating]],
+    ['consumed', 'repeats another one successfully', [repeating, failingOnce()]],
+    ['consumed', 'answers from its cache', [envelope, () => of(1)]],
+  ])('ends with "%s" if an interceptor %s', async (fate, _, all) => {
     const failed = new Set<string>();
     const method = (payload: unknown) => {
-      if (failed.has(String(payload))) return 1;
+      if (failed.has(String(payload))) return payload === 0 ? 1 : EMPTY;
       failed.add(String(payload));
       return fail();
     };
-    const warnings = await warningsDuring(async () =>
-      expect(await fatesOf(place, [intercepting(...all)], method, 2)).toEqual(['consumed', 'consumed']),
-    );
-    expect(warnings.filter((text) => text.includes('turned the error into a success'))).toHaveLength(warningCount);
+    expect(await fatesOf(place, [intercepting(...all)], method, 2)).toEqual([fate, fate]);
   });
 
-  it('warns if an interceptor completes before the method without an outcome', async () => {
+  it('retries if an interceptor completes before the method without an outcome', async () => {
     const ends: Observable<unknown>[] = [EMPTY, of(Ack), EMPTY];
     const intercept = (host: ExecutionContext, next: CallHandler) =>
       next.handle().pipe(takeUntil(foreign), concatWith(ends[Number(host.getArgByIndex(0))] ?? fail()));
     const method = (index: unknown) => (Number(index) < 2 ? NEVER : EMPTY);
-    const warnings = await warningsDuring(() => fatesOf(place, [UseInterceptors({ intercept })], method, 3));
-    expect(warnings.filter((text) => text.includes('an interceptor completed before'))).toHaveLength(1);
+    expect(await fatesOf(place, [UseInterceptors({ intercept })], method, 3)).toEqual(['retry', 'consumed', 'consumed']);
+  });
+
+  it('consumes a message if an interceptor takes the first value, but not if it leaves a stream later', async () => {
+    const intercept = (host: ExecutionContext, next: CallHandler) =>
+      next.handle().pipe(Number(host.getArgByIndex(0)) === 2 ? takeUntil(foreign) : first());
+    const method = (index: unknown) => (index === 0 ? Promise.resolve(1) : of(1).pipe(concatWith(NEVER)));
+    const fates = await fatesOf(place, [UseInterceptors({ intercept })], (index) => method(Number(index)), 3);
+    expect(fates).toEqual(['consumed', 'consumed', 'retry']);
   });
 
   it('runs a filter in the context of its delivery after a foreign error', async () => {

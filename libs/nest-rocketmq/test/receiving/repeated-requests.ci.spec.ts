@@ -5,13 +5,19 @@ import { Controller, Injectable, UseGuards, UseInterceptors, type CallHandler, t
 import { ExecutionContextHost } from '@nestjs/core/helpers/execution-context-host.js';
 import { InterceptorsConsumer } from '@nestjs/core/interceptors/interceptors-consumer.js';
 import { RpcException } from '@nestjs/microservices';
-import { defer, EMPTY, lastValueFrom, map, of, range } from 'rxjs';
+import { eventually } from 'rocketmq-core/internal/testing';
+import { catchError, defer, EMPTY, lastValueFrom, map, of, range } from 'rxjs';
+import { z } from 'zod';
 import {
   AlreadyHandledError,
+  defineTopics,
   Idempotent,
   MemoryIdempotencyStore,
+  Reject,
+  RequestConflictError,
   RocketMQClient,
   RocketMQConnection,
+  RocketMQDeadLetters,
   RocketMQListener,
   RocketMQListenerRegistry,
   type Codec,
@@ -207,6 +213,103 @@ describe('the duplicate of a request', () => {
       expect(refused).toMatchObject({ values: [], error: { status: 'error' } });
       expect([await ask('ann'), await ask('eve'), await ask('ann')]).toEqual([reply, refused, reply]);
     }
+  });
+});
+
+it('marks the dead letter of a rejected request as answered, but not that of an event', async () => {
+  const { app, topic, ask, template } = await listening(() => Reject('locked'));
+  await Promise.all([ask(1), template.send(topic, 2)]);
+  const peek = () => app.get(RocketMQDeadLetters).peek(topic);
+  const { letters } = await eventually('the letters', peek, (page) => page.letters.length === 2);
+  expect(letters.map(({ reason }) => reason).sort()).toEqual(['(answered) returned Reject: locked', 'returned Reject: locked']);
+});
+
+describe('another request with a used key', () => {
+  const conflict = expect.any(RequestConflictError) as unknown;
+  const sameKey = { key: () => 'order' };
+  const asking = async (options: IdempotentOptions, codec?: Codec) => {
+    let calls = 0;
+    const { template, topic, client } = await listening(() => (calls += 1), { ...sameKey, ...options }, codec);
+    const ask = (payload: unknown, more = {}) => template.sendAndReceive(topic, payload, more).catch((error: unknown) => error);
+    return { ask, stream: (payload: unknown) => seen(client.send(topic, payload)), calls: () => calls };
+  };
+
+  it('does not run if its payload or tag differs, whatever the order of its fields and its labels are', async () => {
+    const { ask, stream, calls } = await asking({});
+    const order = { to: 'ada', lines: [{ sku: 1, cents: 5 }] };
+    const labels = { keys: ['again'], properties: { traceparent: '00-1' } };
+    expect([await ask(order), await ask({ lines: [{ cents: 5, sku: 1 }], to: 'ada' }, labels)]).toEqual([1, 1]);
+    const others = [await ask({ ...order, to: 'bob' }), await ask(order, { tag: 'refund' }), await stream({ to: 'ada' })];
+    expect(others).toEqual([conflict, conflict, { values: [], error: conflict }]);
+    expect([await ask(order), calls()]).toEqual([1, 1]);
+  });
+
+  it('gets the reply with ignorePayload, unless its tag differs', async () => {
+    const { ask } = await asking({ ignorePayload: true });
+    expect([await ask({ at: 1 }), await ask({ at: 2 }), apps.warnings]).toEqual([1, 1, []]);
+    expect(await ask({ at: 1 }, { tag: 'refund' })).toEqual(conflict);
+  });
+
+  it('is not told that its work is done if the first reply was too large to store', async () => {
+    const { template, topic } = await listening(() => 'a long reply', { ...sameKey, replyBytesMax: 1 });
+    const ask = (value: number) => template.sendAndReceive(topic, value).catch((error: unknown) => error);
+    expect([await ask(1), await ask(1), await ask(2)]).toEqual(['a long reply', expect.any(AlreadyHandledError), conflict]);
+  });
+
+  it('is a repeat although its codec gives each message another body', async () => {
+    const codec: Codec = {
+      encode: (value) => Buffer.from(JSON.stringify([value, Math.random()])),
+      decode: (body) => (JSON.parse(String(body)) as unknown[])[0],
+    };
+    const { ask } = await asking({}, codec);
+    expect([await ask('ada'), await ask('ada'), await ask('bob')]).toEqual([1, 1, conflict]);
+  });
+
+  it('is a repeat although its schema generates a default, and the handler changes the payload', async () => {
+    const { pay } = defineTopics({
+      pay: { topic: 'defaults', payload: z.object({ cents: z.number(), nonce: z.number().default(Math.random) }) },
+    });
+    @Injectable()
+    class Payments {
+      @Idempotent({ store: new MemoryIdempotencyStore(), ...sameKey })
+      @RocketMQListener(pay, { group: 'defaults' })
+      pay(order: { cents: number; nonce: number }) {
+        return (order.cents += 1);
+      }
+    }
+    const { template } = await apps.started({ providers: [Payments] });
+    const ask = (cents: number) => template.sendAndReceive(pay, { cents }).catch((error: unknown) => error);
+    expect([await ask(1), await ask(1), await ask(2)]).toEqual([2, 2, conflict]);
+  });
+
+  it('does not run if it has another pattern of the same method', async () => {
+    @Controller()
+    class Payments {
+      @Idempotent({ store: new MemoryIdempotencyStore(), ...sameKey })
+      @onRequest(['pay-by-card', 'pay-by-invoice'])
+      pay() {
+        return 'paid';
+      }
+    }
+    const { client } = await apps.started({ controllers: [Payments] });
+    const replies = [await seen(client.send('pay-by-card', 1)), await seen(client.send('pay-by-invoice', 1))];
+    expect(replies).toEqual([{ values: ['paid'] }, { values: [], error: conflict }]);
+  });
+
+  it("runs if the first one got an interceptor's value for an error", async () => {
+    let calls = 0;
+    @Injectable()
+    class Payments {
+      @Idempotent({ store: new MemoryIdempotencyStore(), ...sameKey })
+      @UseInterceptors({ intercept: (_: unknown, next: CallHandler) => next.handle().pipe(catchError(() => of('failed'))) })
+      @RocketMQListener({ topic: 'wrapped', group: 'wrapped' })
+      pay() {
+        return (calls += 1) === 1 ? new Error('the bank is down') : calls;
+      }
+    }
+    const { template } = await apps.started({ providers: [Payments] });
+    const ask = () => template.sendAndReceive('wrapped', 1);
+    expect([await ask(), await ask(), await ask()]).toEqual(['failed', 2, 2]);
   });
 });
 

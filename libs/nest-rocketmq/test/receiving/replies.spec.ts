@@ -101,7 +101,7 @@ describe('a listener that is asked', () => {
     expect(await refused('rpc')).toEqual({ status: 'error', message: 'no stock', code: 'E7', data: { message: 'no stock', code: 'E7' } });
     expect(await refused('secret')).toEqual({ status: 'error', message: 'Internal server error' });
     expect(await refused('reject')).toEqual({ status: 'error', message: 'not for us' });
-    expect(await refused('unwritable')).toEqual({ status: 'error', message: 'Internal server error' });
+    await expect(template.sendAndReceive('trouble:unwritable', 1)).rejects.toMatchObject({ name: 'AlreadyHandledError' });
     expect(await template.sendAndReceive('trouble:later', 1, { timeoutMs: 20_000 })).toBe(2);
     await app.close();
   });

@@ -19,9 +19,9 @@ describe.each([
   it.each([
     ["an inner interceptor's Retry", 'retry', Retry()],
     ["an inner interceptor's Reject", 'dead letter', Reject('no such order')],
-    ['data that only resembles an outcome', 'consumed', { kind: 'reject', 'nest-rocketmq.outcome': null }],
+    ['data that only resembles an outcome, which leaves the error in effect', 'retry', { kind: 'reject', 'nest-rocketmq.outcome': null }],
   ])('keeps the meaning of %s', async (_name, expected, result) => {
-    const topic = `copied-${expected.replace(' ', '-')}`;
+    const topic = `copied-${_name.length}`;
     await cluster.createTopic(topic, 1);
     const fates = new Arrivals<string>();
     const observer: Observer = { ended: ({ fate }) => fates.add(fate) };

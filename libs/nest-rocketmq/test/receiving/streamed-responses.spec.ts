@@ -106,9 +106,10 @@ describe('a streamed response', () => {
     }
     const { client, template } = await apps.started({ controllers: [Limits] }, { producer: { maxMessageSize: 4 << 20 } });
     const internal = failure('Internal server error');
-    expect(await seen(client.send('limits:unwritable', 1))).toEqual({ values: [1], error: internal });
-    expect(await seen(client.send('limits:large', 1))).toEqual({ values: [], error: internal });
-    await expect(template.sendAndReceive('limits:large', 1)).rejects.toThrow('Internal server error');
+    const done = expect.any(AlreadyHandledError) as unknown;
+    expect(await seen(client.send('limits:unwritable', 1))).toEqual({ values: [1], error: done });
+    expect(await seen(client.send('limits:large', 1))).toEqual({ values: [], error: done });
+    await expect(template.sendAndReceive('limits:large', 1)).rejects.toThrow('its work is done, but its reply could not be sent');
     expect((await seen(client.send('limits:fast', 1))).error).toEqual(failure(expect.stringContaining('more than 10000 are waiting')));
     expect(await seen(client.send('limits:endless', 1))).toEqual({ values: [1], error: internal });
     endless.next(2);

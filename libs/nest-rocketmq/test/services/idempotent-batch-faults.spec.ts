@@ -88,7 +88,7 @@ describe('an idempotent batch listener', () => {
       return of(Ack);
     }
   }
-  const swallowing: NestInterceptor = { intercept: (_, next) => next.handle().pipe(catchError(() => of(undefined))) };
+  const swallowing: NestInterceptor = { intercept: (_, next) => next.handle().pipe(catchError(() => of(Ack))) };
 
   it.each([
     ['filter', UseFilters(new Acknowledging())],

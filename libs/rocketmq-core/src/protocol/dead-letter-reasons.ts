@@ -1,6 +1,9 @@
 /** Property of a dead letter: why its consumer gave it up. */
 export const DEAD_LETTER_REASON = 'deadLetterReason';
 
+/** Begins the reason of a request whose caller has been told of its rejection. Nobody waits for such a letter, so retention does not keep it. */
+export const ANSWERED_REASON = '(answered) ';
+
 /** The reasons of dead letters whose consumer gave none. */
 export const DefaultReason = {
   FAILED: 'the consumer rejected the message or used up its retries, and gave no reason',

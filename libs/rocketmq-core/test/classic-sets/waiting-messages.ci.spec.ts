@@ -244,6 +244,14 @@ describe('pending dead letters', () => {
     expect(await letters()).toEqual([]);
   });
 
+  it('expire if they are requests whose callers have been answered', async () => {
+    await start();
+    await failOrders(['unpaid']);
+    await sendLetter('password', new Map([[protocol.DEAD_LETTER_REASON, `${protocol.ANSWERED_REASON}locked`]]));
+    await deletesBefore(await fill(), master);
+    expect(await pendingBodies()).toEqual(['unpaid']);
+  });
+
   it('are copied before they expire, and appear once while their originals are still stored', async () => {
     await start({ fileReservedTime: 3 });
     await failOrders(range(3));

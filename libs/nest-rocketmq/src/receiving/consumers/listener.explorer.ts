@@ -130,8 +130,12 @@ export class ListenerExplorer {
     const idempotent = idempotentCallOf(declared.place, settings, sources.source);
     const direct = this.directHandler(wrapper, listener);
     const create = () => this.directHandler(wrapper, listener) ?? this.pipelineHandler(wrapper, listener);
-    const handler = isSingleton(wrapper) ? followingDoubles(wrapper.instance as object, methodName, create) : create();
-    return [new Endpoint({ settings, connection, handler, idempotent, around, replies: declared.replies, isDirect: direct !== undefined })];
+    const following = (make: typeof create) =>
+      isSingleton(wrapper) ? followingDoubles(wrapper.instance as object, methodName, make) : make();
+    const serializing = () => this.parts.handlers.createSerializing(wrapper, { method, methodName }, globalKindsOf(declared));
+    const [handler, requestHandler] = [following(create), serializing() && following(() => serializing() ?? create())];
+    const parts = { settings, connection, handler, requestHandler, idempotent, around };
+    return [new Endpoint({ ...parts, replies: declared.replies, isDirect: direct !== undefined })];
   }
 
   // A transport gets the handlers of controllers without their classes, so these checks are made here.

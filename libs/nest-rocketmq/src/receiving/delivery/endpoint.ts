@@ -9,6 +9,7 @@ import type { Messages, RehearsedRequest } from '../../listener/fault-injector.j
 import type { EndpointCall, ListenerEndpoint, RedeliveryRule } from '../../listener/listener-endpoint.js';
 import type { ListenerSettings } from '../../listener/listener-options.js';
 import { OpenCalls } from '../../listener/open-calls.js';
+import { isReturnedError } from '../../listener/outcome.js';
 import type { AroundCall } from '../../listener/processing-hooks.js';
 import { checkRetryPolicy } from '../../listener/retry-policy.js';
 import { type ContextParts, RocketMQContext } from '../../listener/rocketmq.context.js';
@@ -34,6 +35,8 @@ export interface EndpointParts {
   /** The method, inside Nest's pipeline unless `isDirect`. */
   readonly handler: MessageHandler;
   readonly isDirect?: boolean;
+  /** Replaces `handler` for requests, and always runs inside Nest's pipeline. */
+  readonly requestHandler?: MessageHandler | undefined;
   readonly replies?: boolean | undefined;
   /** Whether the method may be only observing the requests that another service answers. */
   readonly isEventHandler?: boolean;
@@ -80,7 +83,7 @@ export class Endpoint implements ListenerEndpoint {
 
   constructor(private readonly parts: EndpointParts) {
     this.settings = parts.settings;
-    const { settings, connection, isDirect } = parts;
+    const { settings, connection } = parts;
     checkRetryPolicy(settings.retry);
     this.openCalls = new OpenCalls(connection.clock);
     this.logger = new Logger(settings.name);
@@ -88,7 +91,11 @@ export class Endpoint implements ListenerEndpoint {
     this.codec = settings.codec ?? connection.codec;
     this.replier = new Replier(connection, this.codec, settings, parts.patternHandler);
     // Inside Nest's pipeline the wrapped method finds its delivery only through this scope, to record that it was called. The sends of an idempotent call derive their ids from it.
-    this.hasScope = isDirect !== true || parts.idempotent !== undefined || connection.options.deliveryScope !== false;
+    this.hasScope = !this.areRequestsDirect || parts.idempotent !== undefined || connection.options.deliveryScope !== false;
+  }
+
+  private get areRequestsDirect(): boolean {
+    return this.parts.isDirect === true && this.parts.requestHandler === undefined;
   }
 
   get patternHandler(): string | undefined {
@@ -139,7 +146,7 @@ export class Endpoint implements ListenerEndpoint {
       if (isPostponed === true) observers.endedWithoutReport(context);
       else if (!observers.areNone)
         observers.ended({ context, index: 0, end, requestEnd, fate, isFateAssumed, error, durationMs: clock.monotonic() - startedMs });
-      return consumeResult(outcome, end, error);
+      return consumeResult(outcome, end, error, context.callState.hasSentError);
     });
   }
 
@@ -299,10 +306,9 @@ export class Endpoint implements ListenerEndpoint {
   }
 
   private repeatable(response: Response, context: RocketMQContext, rehearsed: RehearsedRequest | undefined): Response {
-    const { idempotent, connection, isDirect } = this.parts;
+    const { idempotent } = this.parts;
     if (idempotent === undefined) return response;
     const request = context.getMessage();
-    const [codec, about] = [this.codec.reply ?? this.codec, { topic: request.topic, tag: request.tags, keys: request.keys }];
     const enterPipeline = async () => {
       const payload = await this.decode(request);
       return runToEnd(() => this.callMethod(payload, context), context);
@@ -310,8 +316,8 @@ export class Endpoint implements ListenerEndpoint {
     return new RepeatableResponse(response, {
       context,
       bytesMax: idempotent.replyBytesMax,
-      encode: (value) => connection.receivedCheck.encode(codec, value, { codec, about }),
-      enterPipeline: isDirect === true ? undefined : enterPipeline,
+      encode: (value) => this.replier.encoded(request, value),
+      enterPipeline: this.areRequestsDirect ? undefined : enterPipeline,
       warn: idempotent.warnAboutReply,
       rehearsed,
     });
@@ -325,7 +331,10 @@ export class Endpoint implements ListenerEndpoint {
       const decoded = this.decode(message);
       const called = Promise.resolve(isPromise(decoded) ? decoded.then(call) : call(decoded));
       const streamEnd = (stream: Observable<unknown>) => lastValueOf(stream, context.callState).then(onValue, onError);
-      return called.then((value) => (isObservable(value) ? streamEnd(value) : onValue(value)), onError);
+      return called.then(
+        (value) => (isObservable(value) ? streamEnd(value) : isReturnedError(value) ? onError(value) : onValue(value)),
+        onError,
+      );
     } catch (error) {
       return Promise.resolve(onError(error));
     }
@@ -372,13 +381,14 @@ export class Endpoint implements ListenerEndpoint {
   }
 
   private callMethod(payload: unknown, context: RocketMQContext): unknown {
-    if (this.parts.isDirect === true) {
+    const requestHandler = context.callState.response && this.parts.requestHandler;
+    if (this.parts.isDirect === true && requestHandler === undefined) {
       const result = this.parts.handler(payload, context);
       context.callState.response?.returned?.(result);
       return result;
     }
     const isRequest = () => this.results.repliesTo(context.getMessage());
-    const run = () => pipelineEnd(this.parts.handler(payload, context), context.callState, isRequest);
+    const run = () => pipelineEnd((requestHandler ?? this.parts.handler)(payload, context), context.callState, isRequest);
     return this.settings.orderly ? untilMethodEnds(context.callState, run) : run();
   }
 

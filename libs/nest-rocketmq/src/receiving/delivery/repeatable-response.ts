@@ -1,21 +1,23 @@
 import { randomUUID } from 'node:crypto';
 import { PropertyName } from 'rocketmq-core/internal/protocol';
 import { from, isObservable, tap, type Observable } from 'rxjs';
-import { asError } from '../../common/errors.js';
-import type { ReplyRecorder } from '../../listener/call-state.js';
+import { asError, errorText } from '../../common/errors.js';
+import type { ReplyRecorder, RequestDigest } from '../../listener/call-state.js';
 import type { RehearsedRequest } from '../../listener/fault-injector.js';
 import { Ack, isOutcome } from '../../listener/outcome.js';
 import type { RocketMQContext } from '../../listener/rocketmq.context.js';
 import type { Encoded } from '../../topics/codec.js';
-import { alreadyHandledException } from '../../sending/reply-error.js';
+import { alreadyHandledException, conflictException } from '../../sending/reply-error.js';
 import { STREAM_PROPERTY } from '../../sending/reply-stream.js';
-import { parseStoredReply, payloadsOf, storedValueOf, type StoredReply } from './stored-reply.js';
+import { isSameRequest } from '../idempotency/request-digest.js';
+import { parseStoredText, payloadsOf, storedTextOf, storedValueOf, type StoredReply } from './stored-reply.js';
 import { PENDING_MAX, type Response, type Settled } from './streamed-response.js';
 
 interface RepeatableParts {
   readonly context: RocketMQContext;
   readonly bytesMax: number;
-  readonly encode: (value: unknown) => Encoded | Promise<Encoded>;
+  /** Rejects if the value cannot be sent. */
+  readonly encode: (value: unknown) => Promise<Encoded>;
   /** Sends the request into Nest's pipeline. Undefined for a method that is called directly, which has no guards. */
   readonly enterPipeline: (() => Promise<unknown>) | undefined;
   readonly warn: (text: string) => void;
@@ -31,7 +33,10 @@ const VALUES_MAX = PENDING_MAX - 1;
 /** The values of one call. An encoding that has failed is `undefined`. */
 class Recording {
   readonly values: Promise<StoredReply['values'][number] | undefined>[] = [];
+  /** For each value that the caller will get, why it cannot be sent. */
+  readonly failures: Promise<Error | undefined>[] = [];
   last: unknown;
+  isVoid = false;
   bytes = 0;
   hasTooMany = false;
 }
@@ -40,6 +45,7 @@ class Recording {
 export class RepeatableResponse implements Response, ReplyRecorder {
   streamId: string = randomUUID();
   hasKey = false;
+  digest: RequestDigest | undefined;
   private recording = new Recording();
   private repeated: StoredReply | 'none' | undefined;
 
@@ -73,12 +79,23 @@ export class RepeatableResponse implements Response, ReplyRecorder {
     this.response.reset();
   }
 
-  async textOf(result: unknown): Promise<string | undefined> {
+  async finish(result: unknown): Promise<void> {
+    const { recording } = this;
+    recording.isVoid = result === undefined || isOutcome(result);
+    if (!recording.isVoid && !Object.is(result, recording.last)) this.record(result);
+    if (recording.failures.length === 0 || (recording.isVoid && !this.isStreamed)) return;
+    const cause = (await Promise.all(recording.failures)).find(Boolean);
+    if (cause !== undefined)
+      throw new Error(`the transaction was rolled back, because the reply cannot be sent: ${errorText(cause)}`, { cause });
+  }
+
+  async text(): Promise<string | undefined> {
+    return this.parts.bytesMax === 0 ? undefined : storedTextOf(await this.recordedReply(), this.digest);
+  }
+
+  private async recordedReply(): Promise<StoredReply | undefined> {
     const { recording } = this;
     const { bytesMax, warn } = this.parts;
-    if (bytesMax === 0) return undefined;
-    const isVoid = result === undefined || isOutcome(result);
-    if (!isVoid && !Object.is(result, recording.last)) this.record(result);
     const values = await Promise.all(recording.values);
     if (recording.hasTooMany || recording.bytes > bytesMax) {
       const excess = recording.bytes > bytesMax ? `is larger than replyBytesMax (${bytesMax})` : `has more than ${VALUES_MAX} values`;
@@ -91,19 +108,21 @@ export class RepeatableResponse implements Response, ReplyRecorder {
     // The replier reports a value that cannot be encoded.
     if (!values.every((value) => value !== undefined)) return undefined;
     this.parts.rehearsed?.noteReply(JSON.stringify(values));
-    return JSON.stringify({ request: this.requestId, stream: this.streamId, values, isVoid } satisfies StoredReply);
+    return { request: this.requestId, stream: this.streamId, values, isVoid: recording.isVoid };
   }
 
   async repeat(text: string | undefined): Promise<unknown> {
     const { context, enterPipeline, bytesMax, rehearsed } = this.parts;
-    const stored = parseStoredReply(text);
+    const { reply: stored, digest } = parseStoredText(text);
+    const isConflict = this.differsFrom(digest);
     // Anybody can send a known key, so another message must pass the guards before it learns the reply.
-    if (stored !== undefined && !this.isRedelivery(stored) && enterPipeline !== undefined) {
+    if ((isConflict || (stored !== undefined && !this.isRedelivery(stored))) && enterPipeline !== undefined) {
       const check = { hasPassed: false };
       context.callState.guardCheck = check;
       const refusal = await enterPipeline();
       if (!check.hasPassed) return refusal;
     }
+    if (isConflict) throw conflictException();
     if (bytesMax > 0) rehearsed?.noteReply(stored && JSON.stringify(stored.values));
     this.repeated = stored ?? 'none';
     return Ack;
@@ -124,12 +143,20 @@ export class RepeatableResponse implements Response, ReplyRecorder {
   /** @returns the result of the repeated call */
   private async emit(stored: StoredReply): Promise<unknown> {
     const payloads = payloadsOf(stored);
-    if (!this.parts.context.getMessage().properties.has(STREAM_PROPERTY)) return stored.isVoid ? undefined : payloads.at(-1);
+    if (!this.isStreamed) return stored.isVoid ? undefined : payloads.at(-1);
     // The caller of a crashed process may have some of the values, and drops those that it gets again. If it has them all, it still needs an end.
     this.streamId = stored.stream;
     if (this.isRedelivery(stored) && payloads.at(-1) !== undefined) payloads.push(undefined);
     await this.response.observe(from(payloads)).forEach(() => undefined);
     return payloads.at(-1);
+  }
+
+  private differsFrom(stored: RequestDigest | undefined): boolean {
+    return stored !== undefined && this.digest !== undefined && !isSameRequest(stored, this.digest);
+  }
+
+  private get isStreamed(): boolean {
+    return this.parts.context.getMessage().properties.has(STREAM_PROPERTY);
   }
 
   private isRedelivery({ request }: StoredReply): boolean {
@@ -145,16 +172,20 @@ export class RepeatableResponse implements Response, ReplyRecorder {
   /** Encodes the value at once, because the handler may change it. */
   private record(value: unknown): void {
     const { recording } = this;
-    const { bytesMax, encode } = this.parts;
+    const { bytesMax, encode, context } = this.parts;
     recording.last = value;
     recording.hasTooMany ||= recording.values.length === VALUES_MAX;
-    if (bytesMax === 0 || recording.hasTooMany || recording.bytes > bytesMax) return;
-    const store = async () => {
-      if (value === undefined) return null;
-      const stored = storedValueOf(await encode(value));
+    const isStored = bytesMax > 0 && !recording.hasTooMany && recording.bytes <= bytesMax;
+    const canRollBack = context.callState.transaction !== undefined;
+    if (!isStored && !canRollBack) return;
+    const encoding = value === undefined ? Promise.resolve(undefined) : encode(value);
+    if (canRollBack) recording.failures[this.isStreamed ? recording.failures.length : 0] = encoding.then(() => undefined, asError);
+    const store = (encoded: Encoded | undefined) => {
+      if (encoded === undefined) return null;
+      const stored = storedValueOf(encoded);
       recording.bytes += stored.bytes;
       return stored.value;
     };
-    recording.values.push(store().catch(() => undefined));
+    if (isStored) recording.values.push(encoding.then(store, () => undefined));
   }
 }

@@ -11,10 +11,12 @@ import type { Caller } from '../../listener/listener-endpoint.js';
 import type { ListenerSettings } from '../../listener/listener-options.js';
 import { isOutcome } from '../../listener/outcome.js';
 import type { RocketMQContext } from '../../listener/rocketmq.context.js';
+import { PRODUCER_GROUP } from '../../rocketmq.options.js';
 import { isForeignEnvelope } from '../../topics/foreign-envelope.js';
+import { encodedWithNulls } from '../../topics/json-writing.js';
 import type { Codec, Encoded } from '../../topics/codec.js';
 import { AwaitedResponse } from './awaited-response.js';
-import { ERROR_PROPERTY, replyErrorOf, replyErrorOfCall } from '../../sending/reply-error.js';
+import { ERROR_PROPERTY, replyErrorOf, replyErrorOfCall, unsentReplyError } from '../../sending/reply-error.js';
 import { MORE_PROPERTY, partialNameOf, STREAM_PROPERTY } from '../../sending/reply-stream.js';
 import { StreamedResponse, type EncodedReply, type ReplyChannel, type Response, type Settled } from './streamed-response.js';
 import { logStack } from '../../common/log-text.js';
@@ -35,6 +37,7 @@ function responderOf(caller: Caller | undefined, { callState }: RocketMQContext,
 export class Replier {
   private readonly logger = new Logger(Replier.name);
   private readonly followsCallers: boolean;
+  private checkBody: ((body: Buffer) => void) | undefined;
   private hasWarnedAboutStream = false;
   private hasWarnedAboutEnvelope = false;
   private hasWarnedAboutEvent = false;
@@ -49,6 +52,17 @@ export class Replier {
     this.followsCallers = !topics.some((topic) => topic.startsWith(dlqTopic('')));
   }
 
+  /** Encodes a reply at once. Rejects if it cannot be sent. */
+  async encoded(request: ReceivedMessage, value: unknown): Promise<Encoded> {
+    const { receivedCheck, options } = this.connection;
+    const codec = this.codec.reply ?? this.codec;
+    const about = { topic: request.topic, tag: request.tags, keys: request.keys };
+    const encoded = await encodedWithNulls(value, (one) => receivedCheck.encode(codec, one, { codec, about }));
+    this.checkBody ??= this.connection.unwrap().bodyCheck({ ...options.producer, group: PRODUCER_GROUP });
+    this.checkBody(Buffer.isBuffer(encoded) ? encoded : encoded.body);
+    return encoded;
+  }
+
   /** Begins the response to a request, in the form that its sender has asked for. */
   begin(context: RocketMQContext, isEventHandler = false): Response {
     const request = context.getMessage();
@@ -59,6 +73,7 @@ export class Replier {
       async (properties) => {
         const failure = await send({ ...properties, ...responderOf(caller, context, properties) });
         awaited?.sent(failure === undefined);
+        if (failure === undefined && ERROR_PROPERTY in properties) context.callState.hasSentError = true;
         return failure;
       };
     const channel: ReplyChannel = {
@@ -124,7 +139,7 @@ export class Replier {
     else if (outcome.kind === 'reject') await sendError(replyErrorOf(new RpcException(outcome.reason ?? 'rejected')));
     else {
       const failure = await channel.encode(isOutcome(value) ? null : value)({});
-      if (failure?.isInvalid === true) await sendError(replyErrorOf(failure.error));
+      if (failure?.isInvalid === true) await sendError(unsentReplyError(context.callState));
     }
   }
 
@@ -151,11 +166,7 @@ export class Replier {
 
   private encode(request: ReceivedMessage, value: unknown): EncodedReply {
     this.warnAboutEnvelope(value);
-    const about = { topic: request.topic, tag: request.tags, keys: request.keys };
-    const codec = this.codec.reply ?? this.codec;
-    const encoding = new Promise<Encoded>((resolve) =>
-      resolve(this.connection.receivedCheck.encode(codec, value ?? null, { codec, about })),
-    );
+    const encoding = this.encoded(request, value ?? null);
     // The reply may be sent much later, or never.
     encoding.catch(() => undefined);
     return async (more) => {

@@ -2,10 +2,11 @@ import { Logger } from '@nestjs/common';
 import { young } from 'rocketmq-core/internal/base';
 import { expectsReply, isOperationFailed, type ConsumeResult, type ReceivedMessage } from 'rocketmq-core/client';
 import { attemptOf } from 'rocketmq-core/internal/client';
+import { ANSWERED_REASON } from 'rocketmq-core/internal/protocol';
 import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
 import { asError, errorText } from '../../common/errors.js';
 import { ApparentFailures } from '../../listener/apparent-failure.js';
-import { isForeignFailure } from '../../listener/foreign-refusal.js';
+import { isForeignFailure, listedErrorOf } from '../../listener/foreign-refusal.js';
 import type { ListenerSettings } from '../../listener/listener-options.js';
 import { outcomeTable, type DeliveryEnd, type RequestEnd } from '../../listener/outcome-table.js';
 import { Ack, exceptionOf, isLeaseWait, isOutcome, type Outcome, outcomeIn, Retry } from '../../listener/outcome.js';
@@ -22,10 +23,6 @@ const endOf = { ack: 'returned Ack', retry: 'returned Retry', reject: 'returned 
 
 const LEASE_WAIT =
   'a message is waiting, because another call has leased its idempotency key. If the process of that call has ended, the wait lasts up to leaseMs';
-
-const EARLY_END =
-  'a message was consumed although its work may be unfinished, because an interceptor completed before the handler did. ' +
-  'Make the interceptor emit Retry() to have such a message redelivered, or Ack to skip it';
 
 /** The consumer has taken the message back, as at a rebalance or a shutdown. Nothing has failed, so nothing is logged. */
 const TAKEN_BACK: DeliveryResult = { outcome: Retry(), end: 'returned Retry', fate: 'retry' };
@@ -58,7 +55,7 @@ export class ResultDecider {
     const { verdict, value } = result;
     if (isStopped(context)) return this.outcomeResult(isOutcome(verdict) ? verdict : Ack, context, message);
     if (isOutcome(verdict)) return { ...this.outcomeResult(verdict, context, message), value };
-    this.logDoubtfulSuccess(context, result);
+    this.logFilteredFailure(context, result);
     this.apparentFailures.checkValue(context.callState.methodValue ?? value, this.repliesTo(message));
     return young({ outcome: Ack, end: 'returned', fate: 'consumed', value });
   }
@@ -81,29 +78,23 @@ export class ResultDecider {
       if (!isOutcome(result.verdict)) this.apparentFailures.checkValue(outcome ?? methodValue ?? result.verdict, false);
       if (isStopped(context) || isOutcome(result.verdict) || outcomes.some(({ kind }) => kind !== 'ack'))
         return outcomes.map((one, at) => this.outcomeResult(one, context, messages[at] as ReceivedMessage));
-      this.logDoubtfulSuccess(context, result);
+      this.logFilteredFailure(context, result);
       return outcomes.map((one) => young({ outcome: one, end: 'returned', fate: 'consumed' }));
     } catch (error) {
       return this.ofBatch(context, resultOf(context.callState, { error }));
     }
   }
 
-  /** Each of these cases may be intended, as a fallback or a caught `timeout` is, so the message is not retried. */
-  private logDoubtfulSuccess(context: RocketMQContext, result: ReturnedResult): void {
-    const { isResultPending, caught, passing } = context.callState;
-    const { name, group } = this.settings;
-    if (caught !== undefined) {
-      // On a controller, the value of an `async` filter looks like that of a stream, which consumes the message.
-      if (result.kind !== 'recovered' || result.value === undefined) return;
-      for (const message of context.getMessages()) this.failed({ outcome: Ack, end: result.end, error: result.error }, context, message);
-    } else if (isResultPending === true && !this.repliesTo(context.getMessage())) {
-      for (const { messageId, topic } of context.getMessages())
-        this.connection.log.write({ context: name, level: 'warn', kind: EARLY_END, text: EARLY_END, fields: { messageId, topic, group } });
-    } else if (passing !== undefined && !this.repliesTo(context.getMessage())) this.apparentFailures.noteHiddenError(passing.error);
+  /** A filter that emits a value consumes the message, but may have been written for HTTP responses. */
+  private logFilteredFailure(context: RocketMQContext, result: ReturnedResult): void {
+    if (context.callState.caught === undefined || result.kind !== 'recovered' || result.value === undefined) return;
+    for (const message of context.getMessages()) this.failed({ outcome: Ack, end: result.end, error: result.error }, context, message);
   }
 
   private outcomeResult(outcome: Outcome, context: RocketMQContext, message: ReceivedMessage): DeliveryResult {
     if (isLeaseWait(outcome)) return this.leaseWaitResult(outcome, context, message);
+    const error = listedErrorOf(outcome);
+    if (error !== undefined) return this.failureResult(context, message, { kind: 'threw', error, end: 'threw' });
     if (isForeignFailure(outcome))
       return this.failed({ outcome: this.withBackoff(outcome, message), end: 'returned Retry' }, context, message);
     if (outcome.kind !== 'ack') return this.failed({ outcome, end: endOf[outcome.kind] }, context, message);
@@ -208,12 +199,12 @@ function consequenceOf(outcome: Outcome, context: RocketMQContext, attempt: numb
 const reasonOf = (given: string | undefined, error: Error | undefined) =>
   typeof given === 'string' ? withQueryCause(given, error) : given;
 
-export function consumeResult(outcome: Outcome, end: DeliveryEnd, error: Error | undefined): ConsumeResult {
+export function consumeResult(outcome: Outcome, end: DeliveryEnd, error: Error | undefined, isAnswered = false): ConsumeResult {
   if (outcome.kind === 'ack') return undefined;
   // The dead letter carries its reason, because the log may be gone when an operator reads the message.
   if (outcome.kind === 'reject') {
     const reason = reasonOf(outcome.reason, error) ?? (error === undefined ? 'no reason given' : errorText(error));
-    return { deadLetter: true, reason: `${end}: ${reason}` };
+    return { deadLetter: true, reason: `${isAnswered ? ANSWERED_REASON : ''}${end}: ${reason}` };
   }
   const { delayMs, delayLevel } = outcome;
   return {

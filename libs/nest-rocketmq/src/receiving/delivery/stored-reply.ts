@@ -1,4 +1,5 @@
 // The text in which a reply is stored with its idempotency key. It is a format: during a deployment, two versions of this package read it.
+import type { RequestDigest } from '../../listener/call-state.js';
 import { EncodedPayload, type Encoded } from '../../topics/codec.js';
 
 /** A value as its codec has encoded it: the body in Base64, and the properties. `null` stands for `undefined`. */
@@ -27,12 +28,16 @@ export const payloadsOf = ({ values }: StoredReply): (EncodedPayload | undefined
 
 const isStoredValue = (value: unknown) => value === null || (Array.isArray(value) && typeof value[0] === 'string');
 
-/** @returns undefined for a text that is not a stored reply, such as one that a custom store has truncated */
-export function parseStoredReply(text: string | undefined): StoredReply | undefined {
+/** Release 0.12.0 neither writes nor reads the digest. A text with only a digest counts there as a reply that was not stored. */
+export const storedTextOf = (reply: StoredReply | undefined, digest: RequestDigest | undefined): string | undefined =>
+  reply === undefined && digest === undefined ? undefined : JSON.stringify({ ...reply, digest });
+
+/** @returns nothing of a text that cannot be read, such as one that a custom store has truncated */
+export function parseStoredText(text: string | undefined): { readonly reply?: StoredReply; readonly digest?: RequestDigest | undefined } {
   try {
-    const reply = JSON.parse(text ?? '') as StoredReply;
-    return typeof reply.stream === 'string' && reply.values.every(isStoredValue) ? reply : undefined;
+    const { digest, ...reply } = JSON.parse(text ?? '') as StoredReply & { readonly digest?: RequestDigest };
+    return typeof reply.stream === 'string' && reply.values.every(isStoredValue) ? { reply, digest } : { digest };
   } catch {
-    return undefined;
+    return {};
   }
 }

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { defer, isObservable, tap, type Observable } from 'rxjs';
-import { isOutcome, type Outcome } from '../../listener/outcome.js';
+import { isOutcome, isReturnedError, type Outcome } from '../../listener/outcome.js';
 import type { ResponseObserver } from '../../listener/call-state.js';
 import type { Caller } from '../../listener/listener-endpoint.js';
 import type { RocketMQContext } from '../../listener/rocketmq.context.js';
-import { ERROR_PROPERTY, INTERNAL_ERROR, nestErrorOfCall } from '../../sending/reply-error.js';
+import { ERROR_PROPERTY, INTERNAL_ERROR, nestErrorOfCall, unsentReplyError } from '../../sending/reply-error.js';
 import { EMPTY_PROPERTY, INDEX_PROPERTY, MORE_PROPERTY, STREAM_PROPERTY } from '../../sending/reply-stream.js';
 import { withoutQuotedValues } from '../../common/query-errors.js';
 
@@ -94,8 +94,12 @@ export class StreamedResponse implements Response {
     if (hasSucceeded && this.failure === undefined) await this.sendNext({});
     // The next delivery can still respond, unless the requester has a part of this response.
     if (outcome.kind === 'retry' && this.sentCount === 0) return;
-    const body = this.failure ?? (hasSucceeded ? undefined : this.errorOf(settled));
+    const body = hasSucceeded ? this.failureAfterSuccess : (this.failure ?? this.errorOf(settled));
     if (body !== undefined) await this.sendError(body);
+  }
+
+  private get failureAfterSuccess(): object | undefined {
+    return this.failure === INTERNAL_ERROR ? unsentReplyError(this.context.callState) : this.failure;
   }
 
   private async sendError(body: unknown): Promise<void> {
@@ -125,6 +129,7 @@ export class StreamedResponse implements Response {
     if (this.failure !== undefined) return context.peekSignal().throwIfAborted();
     // After a refusal, a value may be an interceptor's copy of it, and the response fails in any case.
     if (this.hasEnded || isObservable(value) || isOutcome(value) || context.callState.refusals.length > 0) return;
+    if (isReturnedError(value) && context.callState.caught === undefined) return;
     if (this.pending.length >= PENDING_MAX) {
       const text = `the response stream emits values too quickly: more than ${PENDING_MAX} are waiting to be sent. Emit them in arrays, or paginate the results`;
       this.failure = errorBody(text);

@@ -99,7 +99,8 @@ export class Duplicates {
   report(delivery: RocketMQContext, entry: IdempotencyEntry, differs: boolean): void {
     const message = delivery.getMessage();
     logDuplicate(this.connection, delivery, entry.key, differs);
-    const doubt = !differs && ignoresContent(entry, message) ? this.doubtAbout(entry, message) : undefined;
+    const isCompared = delivery.callState.response?.recorder?.digest !== undefined;
+    const doubt = !differs && !isCompared && ignoresContent(entry, message) ? this.doubtAbout(entry, message) : undefined;
     if (doubt === undefined || this.reported.has(doubt)) return;
     this.reported.add(doubt);
     const text = `${delivery.getListener()} skipped message ${message.messageId} as a duplicate of the key ${JSON.stringify(entry.key)}, but ${DOUBTS[doubt]}`;

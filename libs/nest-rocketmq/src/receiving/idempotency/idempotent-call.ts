@@ -22,6 +22,7 @@ import { checkIdempotentOptionNames, replyBytesMaxOf, type IdempotentOptions } f
 import { KeyedCall, NotHandled } from './keyed-call.js';
 import { MessageKeys, type Mutable } from './message-keys.js';
 import { RepeatableIds } from './repeatable-ids.js';
+import { requestDigestOf } from './request-digest.js';
 import { RequestReply } from './request-reply.js';
 import { findStore, leasePolicyOf } from './store-choice.js';
 import { checkedIsolationLevel } from './isolation-level.js';
@@ -88,6 +89,7 @@ export class IdempotentCall {
   private readonly outageTimeoutMs: number;
   private readonly keys: MessageKeys;
   private readonly wantsTransaction: boolean;
+  private readonly ignoresPayload: boolean;
   private readonly leaseMs: number;
   private readonly claimOptions: Mutable<ClaimOptions>;
   // Set by `prepare`, which is called only in processes that run the listener: others may lack the store.
@@ -109,6 +111,7 @@ export class IdempotentCall {
     this.outageTimeoutMs =
       String(options.outageTimeoutMs ?? '').trim() === '' ? Infinity : durationOption('outageTimeoutMs', options.outageTimeoutMs, 0, 0);
     this.replyBytesMax = replyBytesMaxOf(options);
+    this.ignoresPayload = switchOption('ignorePayload', options.ignorePayload, false);
     this.keys = new MessageKeys(options, settings);
     const isolationLevel = checkedIsolationLevel(options.isolationLevel);
     this.claimOptions = isolationLevel === undefined ? {} : { isolationLevel };
@@ -222,7 +225,7 @@ export class IdempotentCall {
     handler: () => Promise<unknown>,
     renewPayload: () => Promise<void>,
   ): Promise<unknown> {
-    const entry = this.withReply(this.entryOf(payload, context), context);
+    const entry = this.withReply(this.entryOf(payload, context), payload, context);
     const begin = () => {
       this.begin(context, () => entry);
       return handler();
@@ -245,17 +248,23 @@ export class IdempotentCall {
   }
 
   /** An event keeps its entry, so the store does nothing more for it. */
-  private withReply(entry: IdempotencyEntry | undefined, context: RocketMQContext): IdempotencyEntry | undefined {
+  private withReply(entry: IdempotencyEntry | undefined, payload: unknown, context: RocketMQContext): IdempotencyEntry | undefined {
     const recorder = context.callState.response?.recorder;
     if (entry === undefined || recorder === undefined) return entry;
     recorder.hasKey = true;
+    // The default key covers the content already.
+    if (this.hasKeyFunction && this.replyBytesMax > 0) recorder.digest = requestDigestOf(context, payload, this.ignoresPayload);
     return { ...entry, reply: new RequestReply(context, this.replyBytesMax > 0, this.warnAboutReply) };
   }
 
-  /** @returns the result for a duplicate, or its promise */
-  private skip(context: RocketMQContext, entry: IdempotencyEntry | undefined): unknown {
-    this.reportSkipped(context, entry);
-    return context.callState.response?.recorder?.repeat(this.replyBytesMax > 0 ? entry?.reply?.stored : undefined) ?? Ack;
+  /** @returns the result for a duplicate */
+  private skip(context: RocketMQContext, entry: IdempotencyEntry | undefined): Promise<unknown> {
+    const recorder = context.callState.response?.recorder;
+    const repeated = recorder?.repeat(this.replyBytesMax > 0 ? entry?.reply?.stored : undefined) ?? Promise.resolve(Ack);
+    return repeated.then((result) => {
+      this.reportSkipped(context, entry);
+      return result;
+    });
   }
 
   /**
@@ -339,9 +348,13 @@ export class IdempotentCall {
   private refuseSharedKeys(listeners: readonly ListenerEndpoint[]): void {
     const keyGroup = this.groupOfUnscopedKeys;
     const { id, name, group } = this.settings;
-    const rival = listeners
-      .flatMap((listener) => listener.handlers ?? [listener])
-      .find(({ settings, groupOfUnscopedKeys }) => groupOfUnscopedKeys === keyGroup && settings.group === group && settings.id !== id);
+    const handlers = listeners.flatMap((listener) => listener.handlers ?? [listener]);
+    // A method has one listener for each of its patterns.
+    const methodOf = ({ patternHandler, settings }: ListenerEndpoint) => patternHandler ?? settings.id;
+    const own = handlers.filter(({ settings }) => settings.id === id).map(methodOf);
+    const rival = handlers.find(
+      (other) => other.groupOfUnscopedKeys === keyGroup && other.settings.group === group && !own.includes(methodOf(other)),
+    );
     if (keyGroup === undefined || rival === undefined) return;
     throw new ListenerConflictError(
       `${name} and ${rival.settings.name} share idempotency keys in the group ${group}, so each skips messages whose key the other has already handled: ` +

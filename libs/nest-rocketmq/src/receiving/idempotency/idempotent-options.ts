@@ -49,6 +49,11 @@ export interface IdempotentOptions {
    * whose reply was not stored fails with AlreadyHandledError. With 0, no reply is stored. Default 64 KiB, at most 4 MiB.
    */
   readonly replyBytesMax?: number;
+  /**
+   * With `true`, a request gets the stored reply of its key even if its payload differs, for example in a timestamp. Its topic, tag and
+   * pattern must still be the same. Default false, so that such a request fails with RequestConflictError.
+   */
+  readonly ignorePayload?: boolean;
   /** The isolation level of the listener's transaction, if the store is a database. Default: the level set in RocketMQDatabaseModule. */
   readonly isolationLevel?: IsolationLevel;
 }
@@ -75,6 +80,7 @@ const NAMES = Object.keys({
   ttlMs: 0,
   leaseMs: 0,
   replyBytesMax: 0,
+  ignorePayload: 0,
   isolationLevel: 0,
 } satisfies Record<keyof IdempotentOptions, 0>);
 

@@ -35,11 +35,12 @@ export class KeyedCall {
     if (transaction !== undefined) this.bind(transaction);
     this.running = this.handler();
     this.result = resultOf(context.callState, { value: await this.running });
-    const { kind, verdict, value } = this.result;
-    if (isOutcome(verdict) && verdict.kind !== 'ack') throw new NotHandled(verdict);
-    // The filter or the interceptor decides what becomes of the message, but the work is still half done.
-    if (transaction !== undefined && kind === 'recovered') throw new NotHandled(value);
-    if (this.reply !== undefined) this.reply.produced = await context.callState.response?.recorder?.textOf(value);
+    const recorder = context.callState.response?.recorder;
+    this.assertHandled(transaction !== undefined, recorder !== undefined);
+    if (recorder !== undefined) {
+      await recorder.finish(this.result.value);
+      if (this.reply !== undefined) this.reply.produced = await recorder.text();
+    }
     // A handler that obeys its signal returns without finishing. With the key stored, the next delivery would be skipped.
     if (context.callState.isSignalRead) context.getSignal().throwIfAborted();
   };
@@ -48,6 +49,14 @@ export class KeyedCall {
   async settled(): Promise<void> {
     await this.running?.catch(() => undefined);
     this.unbind?.();
+  }
+
+  /** @throws NotHandled */
+  private assertHandled(hasTransaction: boolean, isRequest: boolean): void {
+    const { kind, verdict, value } = this.result;
+    if (isOutcome(verdict) && verdict.kind !== 'ack') throw new NotHandled(verdict);
+    // The filter or the interceptor decides what becomes of the message, but the work is still half done, and no duplicate may get that reply.
+    if (kind === 'recovered' && (hasTransaction || (isRequest && !isOutcome(verdict)))) throw new NotHandled(value);
   }
 
   private get isLastAttempt(): boolean {

@@ -32,10 +32,16 @@ export function resultOf(record: CallRecord, ending: { readonly value: unknown }
   if ('error' in ending) return { kind: 'threw', ...failureOf(record, ending.error) };
   const value = outcomeIn(ending.value) ?? ending.value;
   const verdict = withForeignRefusals(verdictOf(record, withOutcomes(value)), record);
-  return record.hasFailed
-    ? { kind: 'recovered', value, verdict, ...failureOf(record, undefined) }
+  return record.hasFailed || record.isResultPending === true
+    ? { kind: 'recovered', value, verdict, ...failureOf(record, record.caught === undefined ? hiddenErrorOf(record) : undefined) }
     : young({ kind: 'returned', value, verdict });
 }
+
+/** The error that an interceptor has replaced with a value. One that catches its own `timeout` only shows that it has left the method. */
+export const hiddenErrorOf = ({ passing }: CallRecord): unknown =>
+  passing === undefined
+    ? new Error('an interceptor completed before the handler did. To skip such a message, make it emit Ack')
+    : passing.error;
 
 /** The outcome of a filter decides. Otherwise, a `Retry` or `Reject` remains in effect until a later one replaces it. */
 function verdictOf({ outcome, refusals, caught, payloads }: CallRecord, last: unknown): unknown {

@@ -1,10 +1,10 @@
 // Records what the method of a listener and its pipes have produced, before an interceptor or one of Nest's filters replaces it.
 import { Inject, Optional, UseInterceptors, type NestInterceptor } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
-import { EMPTY, finalize, tap, type Observable } from 'rxjs';
+import { EMPTY, finalize, map, tap, type Observable } from 'rxjs';
 import type { CallState } from '../../listener/call-state.js';
 import { withForeignRefusals } from '../../listener/foreign-refusal.js';
-import { isOutcome, outcomeIn } from '../../listener/outcome.js';
+import { isOutcome, outcomeIn, unlessError } from '../../listener/outcome.js';
 import { isRocketMQContext } from '../../listener/rocketmq.context.js';
 import { currentDelivery, inDelivery } from '../../listener/delivery-scope.js';
 import { markIfGenerator } from '../../listener/listener-warnings.js';
@@ -26,7 +26,8 @@ export const enhancerKeys = {
 
 /** Writes the results of one call of the method to its record. It is a class for the reason that `young` explains. */
 class MethodObserver {
-  isPending = true;
+  private isPending = true;
+  private isSubscribed = true;
 
   constructor(private readonly state: CallState) {}
 
@@ -37,8 +38,7 @@ class MethodObserver {
     const outcome = outcomeIn(value) ?? withForeignRefusals(value, state);
     if (isOutcome(outcome) || Array.isArray(outcome)) state.outcome = outcome;
     noteRefusal(state, value);
-    // After an interceptor has repeated the method successfully, the delivery must fail with a rollback, or the message would be lost.
-    state.hasMethodFailed = false;
+    if (!isOutcome(outcome)) queueMicrotask(() => this.awaitMore());
   }
 
   error(error: unknown): void {
@@ -51,6 +51,20 @@ class MethodObserver {
   complete(): void {
     this.isPending = false;
     this.state.settleMethod();
+    // After an interceptor has repeated the method successfully, the delivery must fail with a rollback, or the message would be lost.
+    this.state.hasMethodFailed = false;
+  }
+
+  /** The operator `timeout` of rxjs unsubscribes while the method is still running. In rxjs 7.2, `tap` does not report that. */
+  end(transaction: CallState['transaction']): void {
+    this.isSubscribed = false;
+    if (this.isPending && transaction !== undefined)
+      this.state.failMethod(new Error('an interceptor unsubscribed before the handler finished'));
+  }
+
+  /** An interceptor that wants only this value, as `first` does, has unsubscribed by now. Whoever does so later leaves a stream unfinished. */
+  private awaitMore(): void {
+    if (this.isSubscribed) this.isPending = this.state.isResultPending = true;
   }
 }
 
@@ -71,11 +85,11 @@ export const methodRecorder: NestInterceptor = {
     transaction?.resume();
     // An outer interceptor, such as a queue, may continue in the asynchronous context of another message. Nest binds the method to that of `handle`.
     const handled = inDelivery(context, () => next.handle());
-    const call = serialized(handled, state).pipe(tap(observer));
-    // The operator `timeout` of rxjs unsubscribes while the method is still running. In rxjs 7.2, `tap` does not report that.
-    const failIfPending = () =>
-      observer.isPending && state.failMethod(new Error('an interceptor unsubscribed before the handler finished'));
-    return transaction === undefined ? call : call.pipe(finalize(failIfPending));
+    return serialized(handled, state).pipe(
+      map(unlessError),
+      tap(observer),
+      finalize(() => observer.end(transaction)),
+    );
   },
 };
 

@@ -10,6 +10,7 @@ import { isSingleton, MessageScopes, type Wrapper } from './message-scope.js';
 import { UncaughtErrors } from './nest-error-log.js';
 import { methodOf, MethodRecorder, recordMethod } from './method-recorder.js';
 import { recordParameterDecorators } from './parameter-recorder.js';
+import { isSerializer, withoutOutcomes } from './reply-serializer.js';
 
 type Method = (...args: unknown[]) => unknown;
 
@@ -20,6 +21,20 @@ interface ProviderMethod {
   /** For an instance that is not a singleton: its request scope, and the id under which Nest keeps its transient enhancers. */
   readonly scope?: { readonly contextId: ContextId; readonly inquirerId: string };
 }
+
+interface ScopedEnhancer {
+  readonly kind: EnhancerKind;
+  readonly wrapper: Wrapper;
+}
+
+interface Globals {
+  readonly singletons: readonly GlobalEnhancer[];
+  readonly scoped: readonly ScopedEnhancer[];
+  /** These run inside all other global enhancers. */
+  readonly inner?: readonly GlobalEnhancer[];
+}
+
+type Listener = Pick<ProviderMethod, 'method' | 'methodName'>;
 
 interface GlobalEnhancer {
   readonly kind: EnhancerKind;
@@ -55,17 +70,41 @@ export class ProviderHandlers {
     return this.config.getGlobalPipes().length + this.config.getGlobalRequestPipes().length > 0;
   }
 
+  create(provider: Wrapper, listener: Listener, kinds: readonly EnhancerKind[]): MessageHandler {
+    return this.withGlobals(provider, listener, { singletons: this.singletonsOf(kinds), scoped: this.scopedOf(kinds) });
+  }
+
+  /** @returns the handler with the application's global serializers, or undefined if that adds nothing to these kinds */
+  createSerializing(provider: Wrapper, listener: Listener, kinds: readonly EnhancerKind[]): MessageHandler | undefined {
+    const singletons = this.singletonsOf(['interceptors']).filter(({ instance }) => isSerializer(instance.constructor));
+    const scoped = this.scopedOf(['interceptors']).filter(({ wrapper }) => isSerializer(wrapper.metatype));
+    if (kinds.includes('interceptors') || singletons.length + scoped.length === 0) return undefined;
+    // Nest does not know the recorder of a method whose provider comes from a factory.
+    const inner = [withoutOutcomes, new MethodRecorder()].map((instance) => ({ kind: 'interceptors', instance }) as const);
+    return this.withGlobals(provider, listener, {
+      singletons: [...this.singletonsOf(kinds), ...singletons],
+      scoped: [...this.scopedOf(kinds), ...scoped],
+      inner,
+    });
+  }
+
+  private singletonsOf(kinds: readonly EnhancerKind[]): GlobalEnhancer[] {
+    return kinds.flatMap((kind) => this.config[configMethods[kind].singletons]().map((instance) => ({ kind, instance })));
+  }
+
+  private scopedOf(kinds: readonly EnhancerKind[]): ScopedEnhancer[] {
+    return kinds.flatMap((kind) => this.config[configMethods[kind].scoped]().map((wrapper: Wrapper) => ({ kind, wrapper })));
+  }
+
   /**
    * Scoped global enhancers are resolved here for each message. Nest would attach them to a provider that is marked as an entry point, but that
    * makes the provider and all its dependents request-scoped, and they lose their state and their lifecycle hooks.
    */
-  create(provider: Wrapper, listener: Pick<ProviderMethod, 'method' | 'methodName'>, kinds: readonly EnhancerKind[]): MessageHandler {
-    const { config, moduleRef } = this;
-    const singletons = kinds.flatMap((kind) => config[configMethods[kind].singletons]().map((instance) => ({ kind, instance })));
-    const scoped = kinds.flatMap((kind) => config[configMethods[kind].scoped]().map((wrapper: Wrapper) => ({ kind, wrapper })));
-    const creator = this.creatorWith(singletons);
+  private withGlobals(provider: Wrapper, listener: Listener, { singletons, scoped, inner = [] }: Globals): MessageHandler {
+    const { moduleRef } = this;
+    const creator = this.creatorWith([...singletons, ...inner]);
     // A decorator above the listener's, such as `@Bind`, may have added parameters.
-    recordParameterDecorators(provider.metatype?.prototype as object, listener.methodName);
+    recordParameterDecorators((provider.isNotMetatype ? provider.instance : provider.metatype?.prototype) as object, listener.methodName);
     const shared = isSingleton(provider) ? { ...listener, instance: provider.instance as object } : undefined;
     if (shared !== undefined && scoped.length === 0) return inPipeline(creator, shared);
     const scopes = new MessageScopes(moduleRef, [provider, ...scoped.map(({ wrapper }) => wrapper)]);
@@ -74,7 +113,7 @@ export class ProviderHandlers {
       const provided = shared ?? (await this.scopedMethod(provider, listener.methodName, contextId));
       const globals: GlobalEnhancer[] = [...singletons];
       for (const { kind, wrapper } of scoped) globals.push({ kind, instance: await this.resolve(wrapper, contextId) });
-      return inPipeline(scoped.length === 0 ? creator : this.creatorWith(globals), provided)(payload, context);
+      return inPipeline(scoped.length === 0 ? creator : this.creatorWith([...globals, ...inner]), provided)(payload, context);
     };
   }
 

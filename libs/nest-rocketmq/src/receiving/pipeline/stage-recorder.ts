@@ -24,6 +24,9 @@ const stateIn = (args: readonly unknown[]): CallState | undefined => (isRocketMQ
 
 /** Lets the record see what an interceptor receives from the one inside it. Both are classes for the reason that `young` explains. */
 class WatchedInterceptor implements NestInterceptor {
+  /** The last error that this interceptor has received. */
+  private received: CallState['passing'];
+
   constructor(
     private readonly interceptor: NestInterceptor,
     private readonly state: CallState,
@@ -34,11 +37,17 @@ class WatchedInterceptor implements NestInterceptor {
   }
 
   next(value: unknown): void {
+    this.complete();
     noteEmitted(this.state, value);
   }
 
+  /** Anything that follows an error is the result of another attempt, even if a cache has spared the method. */
+  complete(): void {
+    if (this.received !== undefined && this.state.passing === this.received) this.state.passing = undefined;
+  }
+
   error(error: unknown): void {
-    if (isThrownRefusal(error) || !isThrownRefusal(this.state.passing?.error)) this.state.passing = { error };
+    if (isThrownRefusal(error) || !isThrownRefusal(this.state.passing?.error)) this.received = this.state.passing = { error };
   }
 }
 

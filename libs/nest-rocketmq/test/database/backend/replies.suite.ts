@@ -1,6 +1,6 @@
 import { eventually } from 'rocketmq-core/internal/testing';
 import { of } from 'rxjs';
-import { AlreadyHandledError, RocketMQClient, RocketMQConnection } from '../../../src/index.js';
+import { AlreadyHandledError, RequestConflictError, RocketMQClient, RocketMQConnection } from '../../../src/index.js';
 import { signal } from '../../kit/listening.js';
 import { seen } from '../../kit/pattern-apps.js';
 import { decline, entryOf, succeed } from './keys.suite.js';
@@ -53,6 +53,13 @@ export function repliesContract(start: StartStage): void {
       const replies = [...(await Promise.all([1, 1, 1].map(ask))), await ask(2), await ask(1)];
       expect(replies).toEqual([1, 1, 1, 2, 1].map((number) => ({ receipt: number, text: '😀 \0 $1' })));
       expect(listenerWarnings()).toEqual([]);
+    });
+
+    it('refuses another request with the same key', async () => {
+      const { template, nextTopic, listen } = await start();
+      await listen({ idempotent: { transaction, key: () => 'order' }, handler: (cents) => cents });
+      const ask = (cents: number) => template.sendAndReceive(nextTopic, cents, PATIENT).catch((error: unknown) => error);
+      expect([await ask(5), await ask(99), await ask(5)]).toEqual([5, expect.any(RequestConflictError), 5]);
     });
 
     it('repeats a whole stream, or its last value for a caller that expects one', async () => {

@@ -228,7 +228,7 @@ export class Search {
   }
 }
 
-const SWALLOWING: readonly Entry[] = ['filter', 'catchError', 'timeout operator'];
+const SWALLOWING: readonly Entry[] = ['filter'];
 
 function judge({ entry, attempts }: Case, found: readonly string[]): string | undefined {
   const committed = attempts.filter(({ name }) => found.some((id) => id.startsWith(`${name}/`)));

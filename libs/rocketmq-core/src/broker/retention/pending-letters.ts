@@ -1,5 +1,7 @@
 // The format and its reasons: docs/formats/dead-letter-states.md.
 import {
+  ANSWERED_REASON,
+  DEAD_LETTER_REASON,
   DLQ_PREFIX,
   LetterStates,
   type Mark,
@@ -76,8 +78,8 @@ export class PendingLetters implements PendingQueue, CopyLedger {
     return this.read.states.spansIn(span, 'pending');
   }
 
-  isPending(): Promise<boolean> {
-    return Promise.resolve(true);
+  isPending({ properties }: MessageExt): Promise<boolean> {
+    return Promise.resolve(properties.get(DEAD_LETTER_REASON)?.startsWith(ANSWERED_REASON) !== true);
   }
 
   async begin(): Promise<boolean> {

@@ -1,0 +1,16 @@
+// Global interceptors do not apply to providers, because most are written for HTTP. A serializer is not, and it hides fields such as passwords.
+import type { NestInterceptor } from '@nestjs/common';
+import { filter } from 'rxjs';
+import { isOutcome, outcomeIn } from '../../listener/outcome.js';
+
+/** Recognized by name, because Nest 10 and 11 lack the second one. */
+const SERIALIZERS = ['ClassSerializerInterceptor', 'StandardSchemaSerializerInterceptor'];
+
+/** Whether a class is one of Nest's serializers, or extends one. */
+export const isSerializer = (type: unknown): boolean =>
+  typeof type === 'function' && (SERIALIZERS.includes(type.name) || isSerializer(Object.getPrototypeOf(type)));
+
+/** A serializer would turn `Ack` into a reply. The record of the call has the outcomes already. */
+export const withoutOutcomes: NestInterceptor = {
+  intercept: (_, next) => next.handle().pipe(filter((value: unknown) => !isOutcome(outcomeIn(value) ?? value))),
+};
