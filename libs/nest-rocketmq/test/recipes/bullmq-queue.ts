@@ -1,6 +1,10 @@
 // src/bullmq-queue.ts
 import { Inject, Logger, Module, type DynamicModule } from '@nestjs/common';
-import { RocketMQConnection, RocketMQTemplate } from 'nest-rocketmq';
+import {
+  RocketMQConnection,
+  RocketMQModule,
+  RocketMQTemplate,
+} from 'nest-rocketmq';
 
 export interface JobsOptions {
   readonly jobId?: string;
@@ -89,6 +93,7 @@ export class RocketMQQueueModule {
       new Queue(...parts, options);
     return {
       module: RocketMQQueueModule,
+      imports: [RocketMQModule.forFeature({ topics: [options.name] })],
       providers: [{ provide, inject, useFactory }],
       exports: [provide],
     };
