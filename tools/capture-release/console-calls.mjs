@@ -99,6 +99,8 @@ const readingRoutes = [
   http('GET topics'),
   http('GET topic', orders),
   http('GET topic/producers', orders),
+  http('GET topic/pending', orders),
+  http('GET group/pending', billing),
   http('GET groups'),
   http('GET group', billing),
   http('GET group/lag', billing),
@@ -194,6 +196,9 @@ const changingCommands = [
   'dlq dismiss billing -k dies',
   'dlq restore billing -k dies',
   'resendDeadLetter -g billing',
+  `updateSubGroup ${CLUSTER} -g renamed`,
+  'moveDeadLetter -g billing -d renamed',
+  'dlq move renamed billing',
   // Only the master: its slave may copy a change before the command has reached it.
   'createUser -b $master -u by-command -p -',
   'updateUser -b $master -u by-command -s disable',

@@ -83,6 +83,7 @@ export const inputs = {
   'GET topic/producers': topic,
   'POST topic': topicSettings.extend({ messageType: z.enum(['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION']).optional() }),
   'PUT topic': topicSettings.extend({ moveKeys: z.boolean().optional() }),
+  'GET topic/pending': topic,
   'DELETE topic': topic.extend(forced),
 
   'GET groups': none,
@@ -90,7 +91,8 @@ export const inputs = {
   'GET group/lag': group,
   'POST group': groupSettings,
   'PUT group': groupSettings,
-  /** Also deletes the offsets. */
+  'GET group/pending': group,
+  /** Also deletes the offsets, the retries and the dead letters. */
   'DELETE group': group.extend(forced),
   'GET group/reset': reset,
   'POST group/reset': reset,

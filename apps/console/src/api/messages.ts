@@ -29,7 +29,7 @@ export interface MessageRow {
 
 export interface FoundRow extends MessageRow {
   /** Set for a delayed message, whose `place` is in a system topic. `dueAt` is missing if the broker's delay levels could not be read. */
-  readonly delay?: { readonly dueAt?: number };
+  readonly delay?: { readonly dueAt?: number; readonly isDiscarded?: true };
   /** Set for the message of a transaction, whose `place` is in a system topic. */
   readonly isInTransaction?: true;
 }
@@ -195,4 +195,12 @@ export interface WaitingList<Row> extends PartialResult {
   readonly messages: readonly Row[];
   /** Whether more messages may wait than are listed. */
   readonly truncated: boolean;
+}
+
+/** The messages that a deletion would destroy. It has only the kinds that occur, and a backlog for each group and topic. */
+export interface PendingList {
+  readonly pending: readonly (
+    | { readonly kind: 'backlog'; readonly count: number; readonly group: string; readonly topic: string }
+    | { readonly kind: 'retries' | 'delayed' | 'transactions' | 'deadLetters'; readonly count: number }
+  )[];
 }

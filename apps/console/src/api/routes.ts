@@ -17,6 +17,7 @@ import type {
   ResendJob,
   RetryRow,
   SentMessage,
+  PendingList,
   TransactionRow,
   WaitingList,
 } from './messages.js';
@@ -34,9 +35,11 @@ interface Outputs {
   'GET topics': PartialResult & { readonly topics: readonly TopicRow[] };
   'GET topic': TopicDetail;
   'GET topic/producers': ProducerList;
+  'GET topic/pending': PendingList;
   'GET groups': GroupList;
   'GET group': GroupDetail;
   'GET group/lag': Series<'lag'>;
+  'GET group/pending': PendingList;
   'GET group/reset': ResetPreview;
   /** `isPending` means that the consumer is still waiting for a listener call or for the broker. */
   'POST group/unblock': { readonly isPending: boolean };

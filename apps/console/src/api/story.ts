@@ -14,7 +14,7 @@ export interface StoryMessage extends Pick<
   /** The number of messages above this one in its branch. */
   readonly depth: number;
   /** Why the message is not in its topic. If it is `gone`, only a retry or a dead letter was found. */
-  readonly absence?: 'delayed' | 'recalled' | 'gone';
+  readonly absence?: 'delayed' | 'recalled' | 'discarded' | 'gone';
   /** Missing for a message with a delay level. */
   readonly dueAt?: number;
   /** The id of a cause that has expired or could not be read. */

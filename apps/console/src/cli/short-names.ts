@@ -30,6 +30,7 @@ export const shortNames: readonly ShortName[] = [
   { name: 'dlq resend', command: 'resendDeadLetter', operands: ['group'] },
   { name: 'dlq dismiss', command: 'dismissDeadLetter', operands: ['group'] },
   { name: 'dlq restore', command: 'restoreDeadLetter', operands: ['group'] },
+  { name: 'dlq move', command: 'moveDeadLetter', operands: ['group', 'destGroup'] },
 ];
 
 export const firstWords = (): string[] => [...new Set(shortNames.map(({ name }) => name.replace(/ .*/, '')))];

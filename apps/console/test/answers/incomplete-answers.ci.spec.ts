@@ -66,10 +66,12 @@ const table: readonly Row[] = [
   ['GET settings?address=<address>', 'whole', 'whole', 'whole'],
   ['GET topics', 'whole', 'whole', 'whole'],
   ['GET topic?topic=orders', 'notice', 'whole', 'notice'],
+  ['GET topic/pending?topic=orders', 'error', 'whole', 'error'],
   ['GET topic/producers?topic=orders', 'whole', 'whole', 'notice'],
   ['GET groups', 'assumed', 'whole', 'notice'],
   ['GET group?group=billing', 'notice', 'whole', 'notice'],
   ['GET group/lag?group=billing', 'whole', 'whole', 'whole'],
+  ['GET group/pending?group=billing', 'error', 'whole', 'error'],
   ['GET group/reset?group=billing&topic=orders&to=first', 'error', 'whole', 'error'],
   ['GET messages?topic=orders', 'notice', 'more', 'notice'],
   ['GET messages?topic=orders&key=order-7', 'notice', 'more', 'notice'],
@@ -97,7 +99,7 @@ const withoutBrokers = 'checkBackup getBrokerEpoch getControllerMetaData getSync
 /** These fail unless they reach all their brokers, which changes.ci.spec.ts tests. */
 const changes = `
   addWritePerm backup cleanBrokerMetadata cloneGroupOffset createAcl createUser deleteAcl deleteSubGroup deleteTopic deleteUser dismissDeadLetter
-  electMaster export import joinBroker resendDeadLetter resetOffsetByTime restore restoreDeadLetter retireBroker sendMessage setConsumeMode
+  electMaster export import joinBroker moveDeadLetter resendDeadLetter resetOffsetByTime restore restoreDeadLetter retireBroker sendMessage setConsumeMode
   skipAccumulatedMessage updateAcl updateBrokerConfig updateOrderConf updateSubGroup updateTopic updateTopicPerm updateUser wipeWritePerm`;
 
 interface Answer extends PartialResult {

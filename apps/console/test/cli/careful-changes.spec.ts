@@ -16,17 +16,21 @@ const onBoth = <T>(read: (address: string) => Promise<T>) => Promise.all(['a', '
 const exists = async (name: string) => (await client.admin().topics.route(name)) !== undefined;
 
 /** Runs the group until it has received this many messages. */
-async function consume(count: number, outcome: PushConsumerOptions['onMessage'] = () => undefined): Promise<void> {
+async function consume(
+  count: number,
+  outcome: PushConsumerOptions['onMessage'] = () => undefined,
+  options: Partial<PushConsumerOptions> = {},
+): Promise<void> {
   let received = 0;
   const onMessage: PushConsumerOptions['onMessage'] = (...args) => ((received += 1), outcome(...args));
-  const consumer = client.pushConsumer({ group, subscriptions: new Map([[topic, '*']]), onMessage });
+  const consumer = client.pushConsumer({ group, subscriptions: new Map([[topic, '*']]), onMessage, ...options });
   await consumer.start();
   await eventually(() => received >= count);
   await consumer.shutdown();
 }
 
 beforeEach(async () => {
-  cluster = await Cluster.start(['a', 'b'], { transactionOpBatchInterval: 10 });
+  cluster = await Cluster.start(['a', 'b'], { transactionOpBatchInterval: 10, recallMessageEnable: true });
   client = await cluster.client();
   await client.admin().topics.createOrUpdate({ topic, readQueueNums: 1, writeQueueNums: 1 });
   producer = client.producer({ group: 'shop' });
@@ -96,8 +100,46 @@ describe('deleteSubGroup', () => {
     await consume(1);
     for (const body of ['2', '3']) await producer.send({ topic, body });
     expect(await run(`deleteTopic -t ${topic}`)).toMatchObject(refusal(`2 messages that group ${group} has not consumed`));
-    await succeeds(`deleteSubGroup -g ${group}`);
+    await succeeds(`deleteSubGroup -g ${group} --force`);
     await succeeds(`deleteTopic -t ${topic}`);
+  });
+
+  it('refuses while the group has a backlog, also on a single broker', async () => {
+    await producer.send({ topic, body: '1' });
+    await consume(1);
+    for (const body of ['2', '3', '4', '5']) await producer.send({ topic, body });
+    const backlog = (count: number) => refusal(`${count} messages that group ${group} has not consumed in ${topic}`);
+    expect(await run(`deleteSubGroup -g ${group}`)).toMatchObject(backlog(4));
+    expect(await run(`deleteSubGroup -g ${group} -b ${cluster.broker('a').address}`)).toMatchObject(backlog(2));
+    await consume(4);
+    await succeeds(`deleteSubGroup -g ${group}`);
+  });
+});
+
+describe('dlq move', () => {
+  it.each(['queue', 'message'] as const)('gives the pending letters of a group that shares by %s to another one', async (loadBalancing) => {
+    for (const body of ['1', '2', '3']) await producer.send({ topic, body, keys: body });
+    await consume(3, () => ({ deadLetter: true, reason: 'a bug' }), { loadBalancing });
+    const letters = client.deadLetters();
+    await eventually(
+      'the letters',
+      () => letters.list([group]),
+      ([count]) => count?.pending === 3,
+    );
+    await letters.dismiss(group, { key: '2' });
+    expect(await run(`dlq move ${group} invoicing`)).toMatchObject({ code: 3 });
+    for (const line of ['updateSubGroup -g invoicing', `cloneGroupOffset -s ${group} -d invoicing -t ${topic}`]) await succeeds(line);
+    const move = async () => JSON.parse((await run(`dlq move ${group} invoicing --json`)).stdout) as unknown;
+    expect([await move(), await move()]).toEqual([{ moved: 2 }, { moved: 0 }]);
+    await succeeds(`deleteSubGroup -g ${group}`);
+
+    const { items } = await letters.browse('invoicing');
+    const lines = items.map(({ message, state, reason, originTopic }) => `${message.body.toString()} ${state} ${reason} ${originTopic}`);
+    expect(lines.toSorted()).toEqual(['1 pending a bug orders', '3 pending a bug orders']);
+    await succeeds('dlq resend invoicing');
+    const bodies: string[] = [];
+    await consume(2, ({ body }) => void bodies.push(body.toString()), { group: 'invoicing', loadBalancing });
+    expect(bodies.toSorted()).toEqual(['1', '3']);
   });
 });
 
@@ -114,6 +156,36 @@ describe('deleteTopic', () => {
     const subscriptions = new Map([[topic, '*']]);
     await client.pushConsumer({ group, subscriptions, messageModel: 'BROADCASTING', onMessage: () => undefined }).start();
     await succeeds(`deleteTopic -t ${topic}`);
+  });
+
+  it('refuses while a delayed message waits, although another one has been recalled twice', async () => {
+    const queue = { topic, brokerName: 'a', queueId: 0 };
+    const { recallHandle = '' } = await producer.send({ topic, body: 'recalled', delaySec: 3600 }, { queue });
+    await producer.send({ topic, body: 'waits', delaySec: 3600 }, { queue });
+    for (let times = 0; times < 2; times++) await producer.recall(topic, recallHandle);
+    const timer = () => client.admin().cluster.runtimeInfo(cluster.broker('a').address);
+    await eventually('the timer has read the recalls', timer, (info) => info.get('timerOffsetBehind') === '0');
+    await eventually(
+      'only one is counted',
+      () => run(`deleteTopic -t ${topic}`),
+      ({ stderr }) => stderr.includes('has 1 delayed message:'),
+    );
+  });
+
+  it('discards the delayed messages, which no command promises afterwards', async () => {
+    const { messageId } = await producer.send({ topic, body: 'level', keys: 'early', delayTimeLevel: 18 });
+    const timed = await producer.send({ topic, body: 'timer', keys: 'early', delaySec: 3600 });
+    await succeeds(`deleteTopic -t ${topic} --force`);
+    const waiting = async () => (await client.admin().delayed.list()).items.map(({ message }) => message.body.toString());
+    expect(await waiting()).toEqual([]);
+    await succeeds(`updateTopic -t ${topic} -r 1 -w 1`);
+    for (const id of [messageId, timed.messageId]) expect((await run(`find ${id}`)).stdout).toContain('discarded');
+    expect((await run(`story ${timed.messageId}`)).stdout).toContain('discarded, because its topic was deleted');
+    await succeeds(`deleteTopic -t ${topic}`);
+    await succeeds(`updateTopic -t ${topic} -r 1 -w 1`);
+    await producer.send({ topic, body: 'later', delaySec: 3600 });
+    await eventually('the new message waits', waiting, (bodies) => bodies.length > 0);
+    expect(await waiting()).toEqual(['later']);
   });
 
   it('refuses while delayed messages and transactions wait for this topic, unless it is forced', async () => {

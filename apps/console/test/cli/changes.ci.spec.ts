@@ -82,6 +82,7 @@ const changes: readonly Change[] = [
   { line: 'sendMessage -t orders -p order -b b', ...onlyB, isDone: async (broker) => (await bed.waiting('billing', broker)) > 0 },
   { line: 'resendDeadLetter -g billing', typo: ['billing', 3], isDone: hasWaiting('billing', 1, retryTopic('billing')) },
   { line: 'dismissDeadLetter -g billing --all', typo: ['billing', 3], isDone: hasLetter('dismissed') },
+  { line: 'moveDeadLetter -g billing -d audit', typo: ['audit', 3], isDone: hasLetter('dismissed') },
   { line: 'restoreDeadLetter -g billing --all', given: ['dlq dismiss billing --all'], typo: ['billing', 3], isDone: hasLetter('pending') },
   { line: `createUser -c ${CLUSTER} -u ann -p secret-of-ann -t Super`, typo: [CLUSTER, 3], again: 1, isDone: accepts({ user: 'ann' }) },
   { line: 'updateUser -u shop -p another-secret', typo: ['shop', 1], isDone: refuses },

@@ -158,7 +158,7 @@ describe('rocketmq dev', () => {
     await client.admin().offsets.commit(group, { topic, brokerName: 'broker-a', queueId: 0 }, 1);
     await api.call('POST group/reset', { group, topic, to: 'first' });
     expect(await api.call('GET group', { group })).toMatchObject({ lag: 1 });
-    await api.call('DELETE group', { group });
+    await api.call('DELETE group', { group, force: true });
     await api.call('DELETE topic', { topic });
     await expect(api.call('GET topic', { topic })).rejects.toMatchObject({ code: 'not-found' });
     expect(await client.admin().topics.brokersOf(topic)).toEqual([]);

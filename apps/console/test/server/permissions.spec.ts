@@ -56,7 +56,7 @@ describe('the actions that the console offers', () => {
       ['resetOffsets', () => api.call('POST group/reset', { group, topic, to: 'first' })],
       ['changeLetters', () => api.call('POST dead-letters/dismiss', { group })],
       ['changeUsers', () => api.call('PUT user', { username, userStatus: 'enable' })],
-      ['deleteGroup', () => api.call('DELETE group', { group })],
+      ['deleteGroup', () => api.call('DELETE group', { group, force: true })],
       ['deleteTopic', () => api.call('DELETE topic', { topic, force: true })],
     ];
     const { forbidden } = await api.call('GET permissions', { topic, group });

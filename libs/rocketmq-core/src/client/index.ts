@@ -1,6 +1,7 @@
 export * from './public.js';
 export { backlogOf } from './admin/queue-lags.js';
 export { omittedActions } from './admin/added-policies.js';
+export type { PendingCount } from './admin/deletion-guard.js';
 export { topicKind } from './admin/catalog.js';
 export { acrossBrokers } from './admin/cluster-result.js';
 export { choiceOption, duration as durationOption, numberOption, parseSwitch, switchOption } from './config/ranges.js';

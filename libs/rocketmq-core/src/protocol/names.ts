@@ -156,6 +156,12 @@ export const RESETS_ALL_MEMBERS = 'resetsAllMembers';
  */
 export const ROUTES_RESENT_LETTERS = 'routesResentLetters';
 
+/**
+ * An extra field of GET_TOPIC_STATS_INFO, which Apache ignores. If the request has it and the topic has ever been deleted, the answer has only
+ * this field, with the physical offset of the last deletion.
+ */
+export const DELETED_BEFORE = 'deletedBefore';
+
 /** An extra field of a heartbeat, a POP or the end of a transaction, which Apache ignores: the gRPC gateway sends it in the name of a client. */
 export const FROM_GRPC_CLIENT = 'fromGrpcClient';
 

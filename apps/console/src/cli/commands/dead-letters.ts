@@ -1,7 +1,7 @@
 import type { DeadLetter, DeadLetterSelection } from 'rocketmq-core/client';
 import { dlqTopic } from 'rocketmq-core/internal/protocol';
 import { hasId, reasonContains } from '../../server/cluster/letter-filter.js';
-import { defaulted, defineCommand, flag, optional, type ValuesOf } from '../definition/command.js';
+import { defaulted, defineCommand, flag, optional, required, type ValuesOf } from '../definition/command.js';
 import { NotFound, UsageError } from '../definition/errors.js';
 import type { Session } from '../definition/session.js';
 import { integer, listOf, name, oneOf, time } from '../definition/values.js';
@@ -204,10 +204,33 @@ const stateCommand = (action: 'dismiss' | 'restore', result: string, summary: st
     },
   });
 
+const moveDeadLetter = defineCommand({
+  name: 'moveDeadLetter',
+  summary: 'Move the pending dead letters of a group to another group',
+  options: {
+    group: groupOption,
+    destGroup: required('d', name, 'the group that gets the dead letters'),
+    brokerName: brokerNameOption,
+  },
+  async run({ group, destGroup, brokerName }, session) {
+    const { admin, client, signal } = session;
+    const [from, to] = [admin.nameInCluster(group), admin.nameInCluster(destGroup)];
+    if (from === to) throw new UsageError('specify two different groups');
+    await client.start();
+    for (const one of [group, destGroup]) await assertGroup(session, one, brokerName);
+    const scope = await findScope(session, { brokerName }, dlqTopic(group));
+    let moved = 0;
+    for (const broker of scope.masters) moved += await admin.procedures.moveLetters(broker, from, to, { signal });
+    reportAbsent(session, scope, 'repeat the command');
+    return { moved };
+  },
+});
+
 export const deadLetterCommands = [
   deadLetterList,
   printDeadLetter,
   resendDeadLetter,
   stateCommand('dismiss', 'dismissed', 'Dismiss pending dead letters so that they are not resent'),
   stateCommand('restore', 'restored', 'Restore dismissed dead letters to the pending state'),
+  moveDeadLetter,
 ];

@@ -230,12 +230,11 @@ async function isUnknownGroup(session: Session, group: string, { brokerAddr }: T
   return true;
 }
 
-/** All brokers are checked before the first one changes. With -b, only the POP retry topics go, together with the offsets. */
-async function assertNothingPending(session: Session, group: string, target: Target, removeOffset: boolean): Promise<void> {
-  const { groups } = session.admin;
-  if (target.brokerAddr !== undefined) return removeOffset ? groups.assertNothingPending(group, [target.brokerAddr], false) : undefined;
-  const addresses = (await findScope(session, target)).masters.map(({ address }) => address);
-  return groups.assertNothingPending(group, addresses, true);
+/** All brokers are checked before the first one changes. */
+async function assertNothingPending(session: Session, group: string, target: Target): Promise<void> {
+  const brokers = target.brokerAddr === undefined ? (await findScope(session, target)).masters : [{ address: target.brokerAddr }];
+  const addresses = brokers.map(({ address }) => address);
+  await session.admin.groups.assertNothingPending(group, addresses);
 }
 
 const deleteSubGroup = defineCommand({
@@ -246,12 +245,12 @@ const deleteSubGroup = defineCommand({
     brokerAddr: targetOptions.brokerAddr,
     clusterName: targetOptions.clusterName,
     removeOffset: defaulted('r', boolean, "also delete the group's consumer offsets", false),
-    force: flag('', 'delete the group even if it has waiting retries or pending dead letters'),
+    force: flag('', 'delete the group even if it has a backlog, waiting retries or pending dead letters'),
   },
   async run({ groupName, removeOffset, force, ...named }, session) {
     const target = await targetOrOnlyCluster(session, named);
     const isUnknown = await isUnknownGroup(session, groupName, target);
-    if (force !== true && !isUnknown) await assertNothingPending(session, groupName, target, removeOffset);
+    if (force !== true && !isUnknown) await assertNothingPending(session, groupName, target);
     // The offsets of the group name these topics, and may go with it.
     const popRetryTopics = target.clusterName === undefined ? [] : await ownPopRetryTopics(session, groupName);
     // A refusal ends the command, whereas an absent broker does not.

@@ -14,7 +14,7 @@ async function countFailed({ admin, client }: Session, group: string, topic: str
 
 /** Reports the failed messages of a group. Its offsets have already passed them, so a group that starts from these offsets never gets them. */
 export async function noteLeftBehind(session: Session, group: string, topic: string): Promise<void> {
-  const advice = `Let ${group} finish them, or move the new group back with resetOffsetByTime if its listeners skip duplicates`;
+  const advice = `Let ${group} finish its retries, and move its dead letters with "rocketmq dlq move"`;
   const note = (detail: string) => session.output.note(`the retries and dead letters of ${group} are not copied (${detail}). ${advice}`);
   try {
     const { retries, letters, isComplete } = await countFailed(session, group, topic);

@@ -154,9 +154,15 @@ const findMessage = defineCommand({
     const found = session.itemsOf(result);
     if (found.length === 0)
       throw new NotFound(`no message with the id or key ${idOrKey} was found${result.notices ? ' in the part that was searched' : ''}`);
+    const discarded = new Set<ReceivedMessage>();
+    for (const message of found) if (delayOf(message) && (await session.admin.delayed.isDiscarded(message))) discarded.add(message);
     return LargeList.of(oldestFirst(found), (message) => {
       const delay = delayOf(message);
-      const waiting = delay && { state: 'delayed', destination: delay.topic, dueTime: dateOf(delay.dueAt) };
+      const waiting = delay && {
+        state: discarded.has(message) ? 'discarded' : 'delayed',
+        destination: delay.topic,
+        dueTime: dateOf(delay.dueAt),
+      };
       return { ...headersOf(message), ...waiting, ...bodyOf(message) };
     });
   },

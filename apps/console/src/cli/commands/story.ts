@@ -15,6 +15,7 @@ function notesOf({ absence, dueAt, missingCause, isAncestor, groups }: StoryMess
   const absences = {
     delayed: dueAt === undefined ? 'delayed' : `delayed until ${timeOf(dueAt)}`,
     recalled: 'recalled before it was due',
+    discarded: 'discarded, because its topic was deleted',
     gone: 'the original has expired or could not be read',
   };
   return [

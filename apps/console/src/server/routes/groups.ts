@@ -8,7 +8,7 @@ import { ttlBySize } from '../cluster/read-cache.js';
 import { groupConfigs, memberCounts } from './group-survey.js';
 import type { Handlers } from './handlers.js';
 import { merged, reportedBy } from './reported-problems.js';
-import { requireTopic } from './topics.js';
+import { allMasters, requireTopic } from './topics.js';
 
 const TTL_MS_PER_MEMBER = 500;
 
@@ -142,7 +142,12 @@ export const groupHandlers = {
     }, 'save the settings again');
   },
 
-  'DELETE group': ({ group, force }, { admin }) => admin.groups.delete(group, { cleanOffset: true, force }),
+  'GET group/pending': async ({ group }, view) => ({ pending: await view.admin.groups.pending(group, await allMasters(view)) }),
+
+  async 'DELETE group'({ group, force }, view) {
+    if (force !== true) await view.admin.groups.assertNothingPending(group, await allMasters(view));
+    await view.admin.groups.delete(group, { deleteTopics: true, force: true });
+  },
 
   async 'GET group/reset'({ group, topic, to, direction, brokerName: only }, view) {
     await requireTopic(view, topic);

@@ -26,6 +26,7 @@ export async function foundRow(view: ClusterView, message: ReceivedMessage): Pro
     return { ...row, topic: message.properties.get(PropertyName.REAL_TOPIC) ?? row.topic, isInTransaction: true };
   const delay = delayOf(message);
   if (delay === undefined) return row;
+  if (await view.admin.delayed.isDiscarded(message)) return { ...row, topic: delay.topic, delay: { isDiscarded: true } };
   const dueAt = message.queue.topic === SCHEDULE_TOPIC ? await dueAtOfLevel(view, message) : delay.dueAt;
   return { ...row, topic: delay.topic, delay: { dueAt } };
 }

@@ -133,7 +133,9 @@ class StorySearch {
     const { queue, properties } = message;
     if (delayTopics.includes(queue.topic) && !properties.has(PropertyName.RETRY_TOPIC)) {
       const records = queue.topic === TIMER_TOPIC ? await this.lookups.copies(copy.messageId, [TIMER_TOPIC]) : [];
-      const absence = records.some((record) => record.properties.has(PropertyName.TIMER_DEL_UNIQKEY)) ? 'recalled' : 'delayed';
+      const isRecalled = records.some((record) => record.properties.has(PropertyName.TIMER_DEL_UNIQKEY));
+      const waiting = (await this.lookups.admin.delayed.isDiscarded(message)) ? 'discarded' : 'delayed';
+      const absence = isRecalled ? 'recalled' : waiting;
       return { message, topic, absence, dueAt: Number(properties.get(PropertyName.TIMER_OUT_MS)) || undefined, groups: [], deliveries: [] };
     }
     const outcomes = await this.groups.of(message, topic);

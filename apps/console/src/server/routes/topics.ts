@@ -90,6 +90,13 @@ function withReadQueues<S extends { readQueueNums?: number | undefined; writeQue
   return { ...settings, readQueueNums };
 }
 
+/** @throws OperationFailed if a broker is absent, because its messages could then not be counted */
+export async function allMasters({ admin }: ClusterView, topic?: string): Promise<string[]> {
+  const scope = await admin.cluster.scope({ topic });
+  scope.assertPresent();
+  return scope.masters.map(({ address }) => address);
+}
+
 export const topicHandlers = {
   async 'GET topics'(_, view) {
     const listed = await allTopics(view);
@@ -170,6 +177,8 @@ export const topicHandlers = {
     }
     if (brokerNames === undefined) scope.assertComplete('save the settings again');
   },
+
+  'GET topic/pending': async ({ topic }, view) => ({ pending: await view.admin.topics.pending(topic, await allMasters(view, topic)) }),
 
   async 'DELETE topic'({ topic, force }, view) {
     await requireTopic(view, topic);

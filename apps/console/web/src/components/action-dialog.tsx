@@ -1,5 +1,5 @@
 import { useMutation } from '@tanstack/react-query';
-import { App, Button, type ButtonProps, Checkbox, Flex, Form, Input, Modal } from 'antd';
+import { App, Button, type ButtonProps, Flex, Form, Input, Modal } from 'antd';
 import { type ReactNode, useId, useRef, useState } from 'react';
 import { type Permission, useAllowed } from '../api/permissions.js';
 import { useI18n } from '../i18n/index.js';
@@ -109,11 +109,11 @@ interface DeleteProps extends Pick<ActionProps<{ force?: boolean }>, 'button' | 
   readonly name: string;
   /** What the deletion destroys. */
   readonly loss: string;
-  /** Offers to delete pending messages too, which the server otherwise refuses. */
-  readonly canForce?: boolean;
+  /** Shows the pending messages, which the server deletes only with `force`. */
+  readonly children?: ReactNode;
 }
 
-export function DeleteDialog({ name, loss, canForce, ...props }: DeleteProps) {
+export function DeleteDialog({ name, loss, children, ...props }: DeleteProps) {
   const { t } = useI18n();
   return (
     <ActionDialog
@@ -127,6 +127,7 @@ export function DeleteDialog({ name, loss, canForce, ...props }: DeleteProps) {
       <Notice tone="warning" title={t.common.irreversible}>
         {loss}
       </Notice>
+      {children}
       <Form.Item
         name="confirmation"
         label={t.common.typeName}
@@ -135,11 +136,6 @@ export function DeleteDialog({ name, loss, canForce, ...props }: DeleteProps) {
       >
         <Input autoComplete="off" />
       </Form.Item>
-      {canForce && (
-        <Form.Item name="force" valuePropName="checked">
-          <Checkbox>{t.forceDeletion}</Checkbox>
-        </Form.Item>
-      )}
     </ActionDialog>
   );
 }

@@ -170,7 +170,7 @@ export const en = {
     producers: 'Producers',
     producersHint: 'All producers connected to the brokers that host this topic',
     loss: (messages: string, groups: string) =>
-      `The topic and all its messages (${messages}) will be deleted. Groups that consume it: ${groups}.`,
+      `The topic and all its stored messages (${messages}) will be deleted. Groups that consume it: ${groups}.`,
     moveKeys: 'Allow sharding keys to move while messages are waiting',
     keysMove: 'This change moves sharding keys to other queues. In an ordered topic, new messages can then overtake waiting ones.',
     unreadQueues: (read: number, write: number) =>
@@ -213,9 +213,8 @@ export const en = {
     maxRetriesHint: 'If a consumer sets maxReconsumeTimes, that value takes precedence.',
     consumeEnable: 'Deliver messages to this group',
     paused: 'Delivery to this group is paused',
-    loss: (lag: string, count: string) =>
-      `The group's settings and offsets will be deleted. Unconsumed messages: ${lag}. Connected members: ${count}.`,
-    lettersStay: (count: string) => `Pending dead letters: ${count}. They remain stored, but can no longer be resent to this group.`,
+    loss: (count: string) =>
+      `The group's settings, offsets, retries and dead letters will be deleted. Connected members: ${count}. A member that keeps running creates the group again.`,
   },
   filter: {
     key: 'Key',
@@ -262,6 +261,7 @@ export const en = {
     inTransaction: 'Transaction',
     held: 'Messages that are still waiting for their delay or transaction',
     heldUntilDue: 'This is a delayed message. Groups receive it when it is due.',
+    discarded: 'This delayed message has been discarded, because its topic was deleted. No group will receive it.',
     heldUntilCommit: 'This message belongs to a transaction. Groups receive it only after a commit.',
     binary: (size: string) => `Binary, ${size}`,
     sendAgain: 'Send again',

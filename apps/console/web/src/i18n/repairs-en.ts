@@ -1,5 +1,14 @@
 export const repairs = {
   forceDeletion: 'Force the deletion, even if it destroys pending messages',
+  pending: {
+    title: 'These messages have not been handled yet',
+    none: 'No message is pending.',
+    backlog: (group: string, topic: string) => `Messages in ${topic} that ${group} has not consumed: `,
+    retries: 'Waiting retries: ',
+    delayed: 'Delayed messages: ',
+    transactions: 'Undecided transactions: ',
+    deadLetters: 'Pending dead letters: ',
+  },
   reset: {
     action: 'Reset offsets',
     done: 'Offsets reset',

@@ -1,5 +1,14 @@
 export const repairs = {
   forceDeletion: '强制删除，即使会销毁尚待处理的消息',
+  pending: {
+    title: '以下消息尚未处理',
+    none: '没有待处理的消息。',
+    backlog: (group: string, topic: string) => `${topic} 中 ${group} 尚未消费的消息：`,
+    retries: '等待重试的消息：',
+    delayed: '延时消息：',
+    transactions: '未决的事务：',
+    deadLetters: '待处理的死信：',
+  },
   reset: {
     action: '重置消费位点',
     done: '消费位点已重置',

@@ -4,7 +4,12 @@ export const story = {
   refresh: 'Refresh',
   retrying: 'Retrying',
   lastError: (reason: string) => `Last error: ${reason}`,
-  absences: { delayed: 'Delayed', recalled: 'Recalled', gone: 'The original has expired or could not be read' },
+  absences: {
+    delayed: 'Delayed',
+    recalled: 'Recalled',
+    discarded: 'Discarded with its topic',
+    gone: 'The original has expired or could not be read',
+  },
   due: (time: string) => `Due at ${time}`,
   missingCause: (id: string) => `Its cause ${id} has expired or could not be read.`,
   noGroups: 'No group has reported progress in this topic yet.',

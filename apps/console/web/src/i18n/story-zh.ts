@@ -6,7 +6,7 @@ export const story: typeof english = {
   refresh: '刷新',
   retrying: '重试中',
   lastError: (reason) => `最近一次错误：${reason}`,
-  absences: { delayed: '等待定时投递', recalled: '已撤回', gone: '原消息已过期或无法读取' },
+  absences: { delayed: '等待定时投递', recalled: '已撤回', discarded: '已随主题丢弃', gone: '原消息已过期或无法读取' },
   due: (time) => `将于 ${time} 投递`,
   missingCause: (id) => `上游消息 ${id} 已过期或无法读取。`,
   noGroups: '还没有消费者组上报该主题的消费进度。',

@@ -55,6 +55,7 @@ function SendAgain({ message, body }: { message: MessageDetail; body: string }) 
 
 function HeldNotice({ delay, isInTransaction }: MessageDetail) {
   const { t } = useI18n();
+  if (delay?.isDiscarded) return <Notice tone="warning" title={t.messages.discarded} />;
   return (delay ?? isInTransaction) && <Notice tone="info" title={delay ? t.messages.heldUntilDue : t.messages.heldUntilCommit} />;
 }
 
@@ -74,7 +75,7 @@ function Detail({ message }: { message: MessageDetail }) {
         <Facts
           entries={[
             [t.terms.topic, failure ? undefined : <TopicLink topic={message.topic} />],
-            [t.waiting.due, delay && format.time(delay.dueAt)],
+            [t.waiting.due, delay && !delay.isDiscarded ? format.time(delay.dueAt) : undefined],
             [
               t.messages.id,
               <span className="toolbar">

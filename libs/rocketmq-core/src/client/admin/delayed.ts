@@ -1,9 +1,11 @@
 import { ProtocolViolation, readInt64 } from '../../base/index.js';
 import {
   DelayOffsetSerializeWrapper,
+  DELETED_BEFORE,
   GetAllDelayOffset,
   GetTimerCheckPoint,
   GetTimerMetrics,
+  GetTopicStatsInfo,
   isRetryTopic,
   parseDelayLevels,
   PropertyName,
@@ -15,7 +17,7 @@ import { compareText } from '../message-queues.js';
 import type { ReceivedMessage } from '../message-types.js';
 import { storedMessage } from '../received-message.js';
 import type { AdminCall, AdminCallLimits } from './admin-call.js';
-import { type ClusterResult } from './cluster-result.js';
+import { type ClusterResult, unlessCallRefused } from './cluster-result.js';
 import type { ClusterAdmin } from './cluster.js';
 import type { MessagePage, ScanOptions, ScanRange } from './message-scan.js';
 import type { QueueRange, StoreReader } from './store-reader.js';
@@ -49,6 +51,8 @@ interface LevelRange extends QueueRange {
   readonly level: number;
   readonly delayMs: number;
 }
+
+const VERIFIED_MAX = 1024;
 
 type Settings = ReadonlyMap<string, string>;
 
@@ -97,35 +101,67 @@ export class DelayedAdmin {
   /** Counts the waiting messages of one broker by reading them. @internal */
   async countAt(address: string, { withLevels, matches, ...limits }: DelayedFilter & AdminCallLimits): Promise<number> {
     const settings = await this.cluster.settings(address, limits);
+    const ranges = await this.scanRanges(address, settings, hasTimer(settings), limits);
+    return this.countIn(withLevels ? ranges : ranges.filter(({ queue }) => queue.topic !== SCHEDULE_TOPIC), matches, limits);
+  }
+
+  /**
+   * Counts the messages that wait for one topic. The timer's own count includes those of a deleted topic of this name, and subtracts a
+   * repeated recall twice. A small one is therefore replaced by reading the timer's queue. @internal
+   */
+  async countFor(topic: string, address: string, limits: AdminCallLimits): Promise<number> {
+    const settings = await this.cluster.settings(address, limits);
+    const count = (ranges: readonly ScanRange<DelayedMessage>[]) => this.countIn(ranges, (one) => destinationOf(one) === topic, limits);
+    const inLevels = await count(await this.scanRanges(address, settings, false, limits));
+    if (!hasTimer(settings)) return inLevels;
+    // The timer counts a message only when it has read it from its queue.
+    const queues = this.withoutDiscarded(await this.timerRanges(address, settings, limits), limits);
+    const behind = Number((await this.cluster.runtimeInfo(address, limits)).get('timerOffsetBehind') ?? 0);
+    const reported = (await this.timerMetrics(address, limits)).get(topic)?.count;
+    if (reported !== undefined) return inLevels + (reported > VERIFIED_MAX ? reported : await count(queues));
+    return inLevels + (await count(queues.map((range) => ({ ...range, from: Math.max(range.from, range.to - behind) }))));
+  }
+
+  /** Whether the broker will discard a delayed message, because its topic has been deleted since it was sent. @internal */
+  async isDiscarded(message: ReceivedMessage, limits: AdminCallLimits = {}): Promise<boolean> {
+    const address = await this.call.readerOf(message.queue.brokerName, limits);
+    return message.physicalOffset < (await this.deletedBefore(address, destinationOf(message), limits));
+  }
+
+  /** @returns 0 if the topic was never deleted, if the user may not inspect it, and at Apache's brokers, which discard nothing */
+  private async deletedBefore(address: string, topic: string, limits: AdminCallLimits): Promise<number> {
+    // The request for a topic of another namespace would name a topic of this one.
+    if (this.call.nameInCluster(topic) !== topic) return 0;
+    const asked = this.call.broker(address, GetTopicStatsInfo, { topic }, { ...limits, ext: new Map([[DELETED_BEFORE, 'true']]) });
+    return Number((await asked.catch(unlessCallRefused))?.ext.get(DELETED_BEFORE) ?? 0);
+  }
+
+  /** @param ranges of one broker */
+  private withoutDiscarded(ranges: readonly ScanRange<DelayedMessage>[], limits: AdminCallLimits): ScanRange<DelayedMessage>[] {
+    const deletions = new Map<string, Promise<number>>();
+    return ranges.map((range) => ({
+      ...range,
+      select: async (message) => {
+        const waiting = await range.select(message);
+        if (waiting === undefined) return undefined;
+        if (!deletions.has(waiting.topic)) deletions.set(waiting.topic, this.deletedBefore(range.address, waiting.topic, limits));
+        return message.physicalOffset < ((await deletions.get(waiting.topic)) ?? 0) ? undefined : waiting;
+      },
+    }));
+  }
+
+  private async countIn(
+    ranges: readonly ScanRange<DelayedMessage>[],
+    matches: DelayedFilter['matches'],
+    limits: AdminCallLimits,
+  ): Promise<number> {
     let count = 0;
-    for (const range of await this.scanRanges(address, settings, hasTimer(settings), limits)) {
-      if (!withLevels && range.queue.topic === SCHEDULE_TOPIC) continue;
+    for (const range of ranges)
       for await (const record of this.store.read(range, limits)) {
         const message = storedMessage(record, range.queue);
         if (matches?.(message) !== false && (await range.select(message)) !== undefined) count += 1;
       }
-    }
     return count;
-  }
-
-  /** Counts the messages that wait for one topic, without reading the timer's whole queue. The result may be too low, but is 0 only if none waits. @internal */
-  async countFor(topic: string, address: string, limits: AdminCallLimits): Promise<number> {
-    const countIn = async (ranges: readonly QueueRange[]) => {
-      let count = 0;
-      for (const range of ranges)
-        for await (const { properties } of this.store.read(range, limits))
-          if (properties.get(PropertyName.REAL_TOPIC) === topic) count += 1;
-      return count;
-    };
-    const settings = await this.cluster.settings(address, limits);
-    const inLevels = await countIn(await this.levelRanges(address, settings, limits));
-    if (!hasTimer(settings)) return inLevels;
-    // The timer counts a message only when it has read it from its queue.
-    const queues = await this.store.ranges(address, TIMER_TOPIC, limits);
-    const behind = Number((await this.cluster.runtimeInfo(address, limits)).get('timerOffsetBehind') ?? 0);
-    const unread = await countIn(queues.map((range) => ({ ...range, from: Math.max(range.from, range.to - behind) })));
-    const counted = (await this.timerCounts(address, limits))?.find((row) => row.topic === topic)?.waiting ?? 0;
-    return inLevels + Math.max(unread, counted);
   }
 
   private async scanRanges(
@@ -138,7 +174,7 @@ export class DelayedAdmin {
       ...range,
       select: (message) => ({ message, topic: destinationOf(message), dueAt: message.storeTimestamp + delayMs, level }),
     }));
-    return withTimer ? [...levels, ...(await this.timerRanges(address, settings, limits))] : levels;
+    return this.withoutDiscarded(withTimer ? [...levels, ...(await this.timerRanges(address, settings, limits))] : levels, limits);
   }
 
   /** The undelivered part of each level's queue. Brokers let clients read the first 18 levels. */
@@ -152,9 +188,13 @@ export class DelayedAdmin {
     });
   }
 
+  /** Has a row for each topic that has ever had a message in the timer. */
+  private async timerMetrics(address: string, limits: AdminCallLimits) {
+    return TimerMetricsSerializeWrapper.decode((await this.call.broker(address, GetTimerMetrics, {}, limits)).body).timingCount;
+  }
+
   private async timerCounts(address: string, limits: AdminCallLimits): Promise<DelayedCounts['timers']> {
-    const { timingCount } = TimerMetricsSerializeWrapper.decode((await this.call.broker(address, GetTimerMetrics, {}, limits)).body);
-    return [...timingCount]
+    return [...(await this.timerMetrics(address, limits))]
       .flatMap(([topic, { count }]) => (count > 0 ? [{ topic, waiting: count }] : []))
       .sort((a, b) => compareText(a.topic, b.topic));
   }

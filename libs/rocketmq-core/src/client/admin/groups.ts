@@ -39,7 +39,7 @@ import { progressGroupOf } from '../reserved-names.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
 import { REPEAT } from './broker-scope.js';
 import { unlessCallRefused, unlessRefusedWith } from './cluster-result.js';
-import type { DeletionGuard } from './deletion-guard.js';
+import type { DeletionGuard, PendingCount } from './deletion-guard.js';
 import { everyPage } from './pages.js';
 import { backlogOf, queueLags } from './queue-lags.js';
 import { committedProgress } from './queue-progress.js';
@@ -61,6 +61,8 @@ interface StatsHeader {
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
 const lagsOf = (rows: readonly GroupProgress[]): number[] => rows.map(({ offsets }) => backlogOf(offsets).lag);
+
+const topicsOf = (group: string) => [retryTopic(group), dlqTopic(group)];
 
 /** Manages consumer groups. As Java: the group part of DefaultMQAdminExt. */
 export class GroupAdmin {
@@ -103,19 +105,31 @@ export class GroupAdmin {
     else await this.call.create(`group ${config.groupName}`, target, limits, apply);
   }
 
-  /** Checks the topics that `delete` would destroy. @throws InvalidInput if they contain retries or pending dead letters @internal */
-  async assertNothingPending(
+  /** What the group still waits for on these brokers: its backlog, its retries and its dead letters. @internal */
+  async pending(group: string, addresses: readonly string[], limits: AdminCallLimits = {}): Promise<readonly PendingCount[]> {
+    const consumedAt = async (address: string) =>
+      (await this.rowsAt(address, { consumerGroup: group }, limits)).map(({ queue }) => queue.topic).filter((one) => !isRetryTopic(one));
+    return this.pendingIn(group, addresses, async (address) => [...(await consumedAt(address)), ...topicsOf(group)], limits);
+  }
+
+  /** @throws InvalidInput unless `pending` finds nothing @internal */
+  async assertNothingPending(group: string, addresses: readonly string[]): Promise<void> {
+    await this.guard?.assertNone(`group ${group}`, this.pending(group, addresses));
+  }
+
+  /** @param topicsAt the topics to count beside the group's POP retry topics */
+  private async pendingIn(
     group: string,
     addresses: readonly string[],
-    withTopics: boolean,
-    limits: AdminCallLimits = {},
-  ): Promise<void> {
-    const reader = this.call.nameInCluster(group);
-    const doomedAt = async (address: string) =>
-      [...(await this.popRetryTopicsAt(address, group, limits)), ...(withTopics ? [retryTopic(reader), dlqTopic(reader)] : [])].map(
-        (topic) => ({ address, topic, reader }),
-      );
-    await this.guard?.assertNothingPending(`group ${group}`, async () => (await Promise.all(addresses.map(doomedAt))).flat(), limits);
+    topicsAt: (address: string) => readonly string[] | Promise<readonly string[]>,
+    limits: AdminCallLimits,
+  ): Promise<readonly PendingCount[]> {
+    const { call } = this;
+    const doomedAt = async (address: string) => {
+      const topics = [...(await topicsAt(address)), ...(await this.popRetryTopicsAt(address, group, limits))];
+      return Array.from(new Set(topics), (topic) => ({ address, topic: call.nameInCluster(topic), reader: call.nameInCluster(group) }));
+    };
+    return (await this.guard?.count((await Promise.all(addresses.map(doomedAt))).flat(), limits)) ?? [];
   }
 
   /**
@@ -135,14 +149,19 @@ export class GroupAdmin {
   ): Promise<void> {
     const { deleteTopics: withTopics = false, cleanOffset: withOffsets = withTopics, force = false, target = 'all', ...limits } = options;
     const [deleteTopics, cleanOffset] = [parseSwitch(withTopics), parseSwitch(withOffsets)];
-    if ((deleteTopics || cleanOffset) && !parseSwitch(force))
-      await this.assertNothingPending(group, await this.call.masters(target, limits), deleteTopics, limits);
+    if ((deleteTopics || cleanOffset) && !parseSwitch(force)) {
+      const masters = await this.call.masters(target, limits);
+      await this.guard?.assertNone(
+        `group ${group}`,
+        this.pendingIn(group, masters, () => (deleteTopics ? topicsOf(group) : []), limits),
+      );
+    }
     await this.call.change(target, limits, async (address) => {
       // Only the offsets name these topics. Without them, a new group of this name would get all old retries again.
       const retryTopics = cleanOffset ? await this.popRetryTopicsAt(address, group, limits).catch(unlessCallRefused) : [];
       await this.call.broker(address, DeleteSubscriptiongroup, { groupName: group, cleanOffset, removeOffset: cleanOffset }, limits);
       for (const topic of retryTopics ?? []) await this.deleteTopicAt(address, topic, limits).catch(unlessCallRefused);
-      for (const topic of deleteTopics ? [retryTopic(group), dlqTopic(group), retryTopic(progressGroupOf(group))] : [])
+      for (const topic of deleteTopics ? [...topicsOf(group), retryTopic(progressGroupOf(group))] : [])
         if ((await this.topics.config(topic, address, limits)) !== undefined) await this.deleteTopicAt(address, topic, limits);
     });
   }

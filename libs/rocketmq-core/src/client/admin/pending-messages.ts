@@ -1,53 +1,66 @@
 import { isOperationFailed } from '../../base/index.js';
-import { isDlqTopic, isRetryTopic, isSystemGroup, lengthOf } from '../../protocol/index.js';
+import { dlqTopic, isDlqTopic, isRetryTopic, isSystemGroup, lengthOf } from '../../protocol/index.js';
 import { InvalidInput, isCallRefused } from '../errors.js';
 import type { AdminCallLimits } from './admin-call.js';
-import type { DeletionGuard, DoomedTopic } from './deletion-guard.js';
+import type { DeletionGuard, DoomedTopic, PendingCount } from './deletion-guard.js';
 import { DelayedAdmin } from './delayed.js';
 import type { BrokerTools } from './procedures/brokers/broker-tools.js';
 import { lagIn, pendingLetters } from './procedures/brokers/remaining-messages.js';
 import type { QueueRange } from './store-reader.js';
 import { TransactionAdmin } from './transactions.js';
 
-/** A count, and what it counts in the singular and in the plural. */
-type Pending = readonly [count: number, one: string, many: string];
-
 const FORCE = 'force the deletion (--force, or the option force)';
+const REMEDY = 'wait until all messages are consumed, resend or dismiss any dead letters, and remove the subscriptions that are obsolete';
 
-/** Finds the pending messages in the topics that a deletion would destroy. */
+const NOUNS = {
+  retries: ['waiting retry', 'waiting retries'],
+  delayed: ['delayed message', 'delayed messages'],
+  transactions: ['undecided transaction', 'undecided transactions'],
+  deadLetters: ['pending dead letter', 'pending dead letters'],
+  backlog: ['message', 'messages'],
+} as const;
+
+const detailOf = (pending: PendingCount) =>
+  pending.kind === 'backlog' ? ` that group ${pending.group} has not consumed in ${pending.topic}` : '';
+
+/** Finds the pending messages that a deletion would destroy. The admin client, the command and the console all ask here. */
 export class PendingMessages implements DeletionGuard {
   constructor(private readonly tools: () => BrokerTools) {}
 
-  async assertNothingPending(subject: string, find: () => Promise<readonly DoomedTopic[]>, limits: AdminCallLimits): Promise<void> {
-    const pending = await find()
-      .then((doomed) => this.pendingIn(doomed, limits))
-      .catch((error: unknown) => {
-        // Only a refusal lasts. After any other failure, the deletion can simply be repeated.
-        if (!isCallRefused(error) || error.retriable) throw error;
-        const cause = `its pending messages could not be counted (${error.message})`;
-        throw new InvalidInput('force', `${subject} was not deleted, because ${cause}: to delete it anyway, ${FORCE}`);
-      });
-    const sums = new Map<string, Pending>();
-    for (const [count, one, many] of pending) if (count > 0) sums.set(one, [count + (sums.get(one)?.[0] ?? 0), one, many]);
-    if (sums.size === 0) return;
-    const list = Array.from(sums.values(), ([count, one, many]) => `${count} ${count === 1 ? one : many}`).join(', ');
-    const remedy = `wait until all messages are consumed, and resend or dismiss any dead letters. To delete these too, ${FORCE}`;
-    throw new InvalidInput('force', `${subject} was not deleted, because it has ${list}: ${remedy}`);
+  async count(doomed: readonly DoomedTopic[], limits: AdminCallLimits): Promise<readonly PendingCount[]> {
+    const tools = this.tools();
+    const sums = new Map<string, PendingCount>();
+    for (const one of doomed)
+      for (const pending of await pendingIn(tools, one, limits)) {
+        const key = pending.kind + detailOf(pending);
+        if (pending.count > 0) sums.set(key, { ...pending, count: pending.count + (sums.get(key)?.count ?? 0) });
+      }
+    return [...sums.values()];
   }
 
-  private async pendingIn(doomed: readonly DoomedTopic[], limits: AdminCallLimits): Promise<Pending[]> {
-    const tools = this.tools();
-    const pending: Pending[] = [];
-    for (const one of doomed) {
-      const [first, ...others] = await tools.store.ranges(one.address, one.topic, limits);
-      if (first === undefined) continue;
-      const ranges = [first, ...others] as const;
-      if (isDlqTopic(one.topic))
-        pending.push([lengthOf(await pendingLetters(tools, ranges, limits)), 'pending dead letter', 'pending dead letters']);
-      else pending.push(...(await backlogs(tools, one, ranges, limits)), ...(await heldBack(tools, one, limits)));
-    }
-    return pending;
+  async assertNone(subject: string, counting: Promise<readonly PendingCount[]>): Promise<void> {
+    const pending = await counting.catch((error: unknown) => {
+      // Only a refusal lasts. After any other failure, the deletion can simply be repeated.
+      if (!isCallRefused(error) || error.retriable) throw error;
+      const cause = `its pending messages could not be counted (${error.message})`;
+      throw new InvalidInput('force', `${subject} was not deleted, because ${cause}: to delete it anyway, ${FORCE}`);
+    });
+    if (pending.length === 0) return;
+    const list = pending.map((one) => `${one.count} ${NOUNS[one.kind][one.count === 1 ? 0 : 1]}${detailOf(one)}`).join(', ');
+    throw new InvalidInput('force', `${subject} was not deleted, because it has ${list}: ${REMEDY}. To delete these too, ${FORCE}`);
   }
+}
+
+async function pendingIn(tools: BrokerTools, doomed: DoomedTopic, limits: AdminCallLimits): Promise<PendingCount[]> {
+  const { address, topic, reader } = doomed;
+  const [first, ...others] = await tools.store.ranges(address, topic, limits);
+  if (first === undefined) return [];
+  const ranges = [first, ...others] as const;
+  if (isDlqTopic(topic) && (reader === undefined || topic === dlqTopic(reader)))
+    return [{ kind: 'deadLetters', count: lengthOf(await pendingLetters(tools, ranges, limits)) }];
+  const stored = await backlogs(tools, doomed, ranges, limits);
+  // A topic that a deleted group has consumed stays, and so do the messages that are on their way to it.
+  return reader === undefined || isRetryTopic(topic) ? [...stored, ...(await heldBack(tools, doomed, limits))] : stored;
 }
 
 async function backlogs(
@@ -55,20 +68,18 @@ async function backlogs(
   { address, topic, reader }: DoomedTopic,
   ranges: readonly [QueueRange, ...QueueRange[]],
   limits: AdminCallLimits,
-): Promise<Pending[]> {
+): Promise<PendingCount[]> {
   if (lengthOf(ranges) === 0) return [];
-  if (reader !== undefined) return [[(await lagIn(tools, reader, ranges, limits)).lag, 'waiting retry', 'waiting retries']];
+  if (reader !== undefined && isRetryTopic(topic)) return [{ kind: 'retries', count: (await lagIn(tools, reader, ranges, limits)).lag }];
   const behind: (readonly [group: string, lag: number])[] = [];
-  for (const group of await tools.topics.groupsAt(topic, address, limits)) {
+  for (const group of reader === undefined ? await tools.topics.groupsAt(topic, address, limits) : [reader]) {
     const lag = isSystemGroup(group) ? 0 : (await lagIn(tools, group, ranges, limits)).lag;
     // The members of a broadcasting group keep their offsets themselves.
     if (lag > 0 && (await tools.groups.connections(group, address, limits))?.messageModel !== 'BROADCASTING') behind.push([group, lag]);
   }
   // The offsets of a deleted group can remain.
   const groups = behind.length === 0 ? undefined : await tools.groups.configs(address, limits);
-  return behind
-    .filter(([group]) => groups?.has(group))
-    .map(([group, lag]) => [lag, `message that group ${group} has not consumed`, `messages that group ${group} has not consumed`]);
+  return behind.filter(([group]) => groups?.has(group)).map(([group, count]) => ({ kind: 'backlog', count, group, topic }));
 }
 
 /** The messages that the broker keeps in its own topics until they are due or committed. */
@@ -76,16 +87,16 @@ async function heldBack(
   { call, store, cluster }: BrokerTools,
   { address, topic }: DoomedTopic,
   limits: AdminCallLimits,
-): Promise<Pending[]> {
+): Promise<PendingCount[]> {
   const delayed = await new DelayedAdmin(call, store, cluster).countFor(topic, address, limits);
-  if (isRetryTopic(topic)) return [[delayed, 'waiting retry', 'waiting retries']];
+  if (isRetryTopic(topic)) return [{ kind: 'retries', count: delayed }];
   const open = await new TransactionAdmin(call, store, cluster).countFor(topic, address, limits).catch((error: unknown) => {
     // Apache's broker may keep them where no client can count them.
     if (isOperationFailed(error) && error.reason === 'refused' && !isCallRefused(error)) return 0;
     throw error;
   });
   return [
-    [delayed, 'delayed message', 'delayed messages'],
-    [open, 'undecided transaction', 'undecided transactions'],
+    { kind: 'delayed', count: delayed },
+    { kind: 'transactions', count: open },
   ];
 }

@@ -62,17 +62,7 @@ export class TransactionAdmin {
    * @throws InvalidInput, OperationFailed
    */
   givenUp(options: WaitingOptions & { readonly pendingOnly?: boolean } = {}): Promise<MessagePage<OpenTransaction>> {
-    return scanWaiting(this.call, this.store, options, async ({ address }) => {
-      const select = async (message: ReceivedMessage) => {
-        const record = { address, messageId: message.messageId, physicalOffset: message.physicalOffset };
-        const isListed =
-          options.pendingOnly === true
-            ? await isPendingAbandoned(this.store, record, options)
-            : !(await wasCopied(this.store, record, options));
-        return isListed ? transactionOf({ ...message, storeTimestamp: firstRecordOf(message).storeTimestamp }) : undefined;
-      };
-      return (await this.store.ranges(address, TRANS_CHECK_MAX_TIME_TOPIC, options)).map((range) => ({ ...range, select }));
-    });
+    return scanWaiting(this.call, this.store, options, ({ address }) => this.givenUpRanges(address, options));
   }
 
   /**
@@ -94,19 +84,34 @@ export class TransactionAdmin {
     await this.call.broker(address ?? formatHost(id.host), ResumeCheckHalfMessage, { topic, msgId: offsetMessageId }, limits);
   }
 
-  /** Counts the open transactions of one topic on one broker. @internal */
+  /** Counts the open and the abandoned transactions of one topic on one broker. @internal */
   async countFor(topic: string, address: string, limits: AdminCallLimits): Promise<number> {
     const [halves] = await this.store.ranges(address, TRANS_HALF_TOPIC, limits);
-    if (halves === undefined || halves.from >= halves.to) return 0;
     const ofTopic = (range: ScanRange<OpenTransaction>): ScanRange<OpenTransaction> => ({
       ...range,
       select: (half) => (destinationOf(half) === topic ? range.select(half) : undefined),
     });
-    const ranges = await this.openRanges({ address, brokerName: halves.queue.brokerName }, limits);
+    const open = halves && halves.from < halves.to ? await this.openRanges({ address, brokerName: halves.queue.brokerName }, limits) : [];
+    const ranges = [...open, ...(await this.givenUpRanges(address, { ...limits, pendingOnly: true }))];
     const scan = new MessageScan<OpenTransaction>(this.store, { ...limits, limit: COUNTED_MAX, scanMax: ENDED_MAX });
     const { items, failures } = await scan.run({ items: ranges.map(ofTopic), failures: [] });
     if (failures[0] !== undefined) throw failures[0].error;
     return items.length;
+  }
+
+  private async givenUpRanges(
+    address: string,
+    options: AdminCallLimits & { readonly pendingOnly?: boolean },
+  ): Promise<readonly ScanRange<OpenTransaction>[]> {
+    const select = async (message: ReceivedMessage) => {
+      const record = { address, messageId: message.messageId, physicalOffset: message.physicalOffset };
+      const isListed =
+        options.pendingOnly === true
+          ? await isPendingAbandoned(this.store, record, options)
+          : !(await wasCopied(this.store, record, options));
+      return isListed ? transactionOf({ ...message, storeTimestamp: firstRecordOf(message).storeTimestamp }) : undefined;
+    };
+    return (await this.store.ranges(address, TRANS_CHECK_MAX_TIME_TOPIC, options)).map((range) => ({ ...range, select }));
   }
 
   /** A half message is open when the broker's check has not passed it and no op message names it. See docs/formats/transactions.md. */

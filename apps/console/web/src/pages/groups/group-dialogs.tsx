@@ -2,10 +2,10 @@ import { Checkbox, Form } from 'antd';
 import { ActionDialog, DeleteDialog } from '../../components/action-dialog.js';
 import { IntegerField, TextField } from '../../components/fields.js';
 import { isPartial } from '../../components/partial-data.js';
+import { PendingMessages } from '../../components/pending-messages.js';
 import { Notice } from '../../components/status.js';
 import { call } from '../../api/call.js';
 import type { GroupDetail, Input, ReportedProblem } from '../../api/contract.js';
-import { useApi } from '../../api/queries.js';
 import { useI18n } from '../../i18n/index.js';
 import { href, navigate } from '../../navigation/route.js';
 
@@ -80,22 +80,15 @@ export function Unblock({ problem: { group, messageId, offsetMessageId, key } }:
 
 export function DeleteGroup(detail: GroupDetail) {
   const { t, format } = useI18n();
-  const { group, lag, members } = detail;
-  const count = (value: number) => (isPartial(detail) ? t.common.unknown : format.number(value));
-  const letters = useApi('GET dead-letter-groups', {}).data;
-  const pending = letters && !isPartial(letters) ? (letters.groups.find((row) => row.group === group)?.pending ?? 0) : undefined;
-  const lettersStay = pending === 0 ? '' : ` ${t.groups.lettersStay(pending === undefined ? t.common.unknown : format.number(pending))}`;
+  const { group, members } = detail;
+  const memberCount = isPartial(detail) ? t.common.unknown : format.number(members.length);
   const remove = async ({ force }: { force?: boolean }) => {
     await call('DELETE group', { group, force });
     navigate(href('groups'));
   };
   return (
-    <DeleteDialog
-      needs={{ action: 'deleteGroup', group }}
-      name={group}
-      canForce
-      loss={t.groups.loss(count(lag), count(members.length)) + lettersStay}
-      run={remove}
-    />
+    <DeleteDialog needs={{ action: 'deleteGroup', group }} name={group} loss={t.groups.loss(memberCount)} run={remove}>
+      <PendingMessages group={group} />
+    </DeleteDialog>
   );
 }

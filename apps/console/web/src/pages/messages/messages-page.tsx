@@ -70,7 +70,7 @@ function useFoundColumns() {
         </>
       ) : (
         <>
-          {row.delay && <Badge tone="info">{t.messages.delayed}</Badge>}
+          {row.delay && <Badge tone="info">{row.delay.isDiscarded ? t.story.absences.discarded : t.messages.delayed}</Badge>}
           {row.isInTransaction && <Badge tone="info">{t.messages.inTransaction}</Badge>}
           {topic.render?.(row)}
         </>
@@ -84,7 +84,7 @@ function useFoundColumns() {
 function Held({ topic, idOrKey }: { topic: string; idOrKey: string }) {
   const { t } = useI18n();
   const { messages = [] } = useApi('GET messages/find', { idOrKey, topic }, polling.slow).data ?? {};
-  const rows = messages.filter(({ delay, isInTransaction }) => delay ?? isInTransaction);
+  const rows = messages.filter(({ delay, isInTransaction }) => (delay ? !delay.isDiscarded : isInTransaction));
   const columns = useFoundColumns();
   if (rows.length === 0) return null;
   return (

@@ -2,6 +2,7 @@ import { Checkbox, Form, Select } from 'antd';
 import { ActionDialog, DeleteDialog, rowButton } from '../../components/action-dialog.js';
 import { ChoiceField, IntegerField, TextField, useInteger } from '../../components/fields.js';
 import { Notice } from '../../components/status.js';
+import { PendingMessages } from '../../components/pending-messages.js';
 import { call } from '../../api/call.js';
 import type { Input, TopicDetail, TopicOnBroker } from '../../api/contract.js';
 import { sum } from '../../api/figures.js';
@@ -121,9 +122,10 @@ export function DeleteTopic({ topic, messages, groups, problems }: TopicDetail) 
     <DeleteDialog
       needs={{ action: 'deleteTopic', topic }}
       name={topic}
-      canForce
       loss={t.topics.loss(count, groups.join(', ') || (problems.length > 0 ? t.common.unknown : t.common.none))}
       run={remove}
-    />
+    >
+      <PendingMessages topic={topic} />
+    </DeleteDialog>
   );
 }

@@ -1,3 +1,4 @@
+import type { BrokerAddress } from '../cluster-result.js';
 import { parseSwitches } from '../../config/ranges.js';
 import type { AdminCallLimits } from '../admin-call.js';
 import type { KeyMove, QueueChange } from '../queue-change.js';
@@ -7,6 +8,7 @@ import type { BrokerChange, BrokerChangeOptions } from './brokers/carry-over.js'
 import { drain } from './brokers/drain.js';
 import { forgetBroker } from './brokers/forget-broker.js';
 import type { DrainOptions } from './brokers/remaining-messages.js';
+import { moveLetters } from './brokers/move-dead-letters.js';
 import { type BrokerRemoval, removeBroker, type RemoveBrokerOptions } from './brokers/remove-broker.js';
 import { doubleQueues } from './double-queues.js';
 import { keyMoves } from './key-moves.js';
@@ -31,6 +33,11 @@ export class Procedures {
    */
   shrink(topic: string, options: ShrinkOptions): Promise<void> {
     return shrink({ ...this.parts, delayedCount: this.tools().delayedCount }, topic, options);
+  }
+
+  /** Gives the pending dead letters of a group on one broker to another group. Both names are those in the cluster. @internal */
+  moveLetters(broker: BrokerAddress, from: string, to: string, options: ProcedureOptions): Promise<number> {
+    return moveLetters(this.tools(), { source: { ...broker, group: from }, target: { ...broker, group: to } }, options);
   }
 
   /** Doubles the queues of a topic while it is in use, and keeps the order of every key. A topic on several brokers must be idle. */

@@ -1,6 +1,7 @@
 import {
   AUTO_CREATE_TOPIC,
   DLQ_PREFIX,
+  dlqTopic,
   firstRecordOf,
   isDlqTopic,
   lengthOf,
@@ -12,6 +13,7 @@ import {
   stateMessage,
 } from '../../../../protocol/index.js';
 import { COMPRESSION_FLAGS, deliveryProperties } from '../../../consumer/push/delivery/redelivery.js';
+import { failedTopicOf } from '../../../dead-letters/dead-letter.js';
 import { INNER_PRODUCER_GROUP } from '../../../reserved-names.js';
 import type { AdminCallLimits } from '../../admin-call.js';
 import type { BrokerAddress } from '../../cluster-result.js';
@@ -26,32 +28,51 @@ const MOVED_LETTER = 'movedLetter';
 const BATCH_SIZE = 256;
 const HEADER = { producerGroup: INNER_PRODUCER_GROUP, defaultTopic: AUTO_CREATE_TOPIC, defaultTopicQueueNums: 1, queueId: 0 };
 
-/** Copies the pending dead letters of a broker to another one, and dismisses the originals. @returns their number */
+/** The dead-letter topic of a group on one broker. The name of the group is that in the cluster. */
+interface Letters extends BrokerAddress {
+  readonly group: string;
+}
+
+type Move = Record<'source' | 'target', Letters>;
+type MoveOptions = AdminCallLimits & Pick<BrokerChangeOptions, 'progress'>;
+
+/** Moves the pending dead letters of all groups to another broker. @returns their number */
 export async function moveDeadLetters(
   tools: BrokerTools,
   source: BrokerAddress,
   target: BrokerAddress,
-  options: BrokerChangeOptions,
+  options: MoveOptions,
 ): Promise<number> {
-  const { topics, store } = tools;
   let count = 0;
-  for (const [topic, config] of await topics.configs(source.address, options)) {
-    const pending = isDlqTopic(topic) ? await pendingLetters(tools, await store.ranges(source.address, topic, options), options) : [];
-    if (pending.length === 0) continue;
-    if ((await topics.config(topic, target.address, options)) === undefined) await topics.put(config, target.address, options);
+  for (const topic of (await tools.topics.configs(source.address, options)).keys()) {
     const group = topic.slice(DLQ_PREFIX.length);
-    const advance = options.progress?.(`dead letters of ${group}`, lengthOf(pending));
-    for (const batch of pending.flatMap(batchesOf)) {
-      const places = [];
-      let isConfirmed = true;
-      for await (const letter of store.read(batch, options)) {
-        isConfirmed = await copyOnce(tools, letter, { source, target }, options);
-        places.push({ ...batch.queue, queueOffset: letter.queueOffset });
-        advance?.();
-      }
-      if (!isConfirmed) await confirmLog(tools, group, target, options);
-      count += await tools.letters.dismiss(group, { places });
+    if (isDlqTopic(topic)) count += await moveLetters(tools, { source: { ...source, group }, target: { ...target, group } }, options);
+  }
+  return count;
+}
+
+/** Copies pending dead letters to another broker or another group, and dismisses the originals. @returns their number */
+export async function moveLetters(tools: BrokerTools, move: Move, options: MoveOptions): Promise<number> {
+  const { topics, store } = tools;
+  const { source, target } = move;
+  const [from, topicName] = [dlqTopic(source.group), dlqTopic(target.group)];
+  const pending = await pendingLetters(tools, await store.ranges(source.address, from, options), options);
+  const config = pending.length === 0 ? undefined : await topics.config(from, source.address, options);
+  if (config === undefined) return 0;
+  if ((await topics.config(topicName, target.address, options)) === undefined)
+    await topics.put({ ...config, topicName }, target.address, options);
+  const advance = options.progress?.(`dead letters of ${source.group}`, lengthOf(pending));
+  let count = 0;
+  for (const batch of pending.flatMap(batchesOf)) {
+    const places = [];
+    let isConfirmed = true;
+    for await (const letter of store.read(batch, options)) {
+      isConfirmed = await copyOnce(tools, letter, move, options);
+      places.push({ ...batch.queue, queueOffset: letter.queueOffset });
+      advance?.();
     }
+    if (!isConfirmed) await confirmLog(tools, target, options);
+    count += await tools.letters.dismiss(source.group, { places });
   }
   return count;
 }
@@ -67,8 +88,8 @@ function batchesOf(range: QueueRange): QueueRange[] {
  * The copies of an earlier run may have had a timeout status. A log is flushed and replicated in order, so any later write confirms them.
  * This one is a state record for no queue, because one for the queue of the copies would make readers trust a stale redrive offset.
  */
-async function confirmLog({ call }: BrokerTools, group: string, target: BrokerAddress, limits: AdminCallLimits): Promise<void> {
-  const { body, ...message } = stateMessage(group, { queueId: -1, isSnapshot: false, marks: [] });
+async function confirmLog({ call }: BrokerTools, target: Letters, limits: AdminCallLimits): Promise<void> {
+  const { body, ...message } = stateMessage(target.group, { queueId: -1, isSnapshot: false, marks: [] });
   await call.broker(target.address, SendMessage, { ...HEADER, ...message, bornTimestamp: call.clock.now() }, { ...limits, body });
 }
 
@@ -76,10 +97,11 @@ async function confirmLog({ call }: BrokerTools, group: string, target: BrokerAd
 async function copyOnce(
   { call, store }: BrokerTools,
   letter: MessageExt,
-  { source, target }: Record<'source' | 'target', BrokerAddress>,
+  { source, target }: Move,
   limits: AdminCallLimits,
 ): Promise<boolean> {
-  const { topic, flag, bornTimestamp, reconsumeTimes, body } = letter;
+  const { flag, bornTimestamp, reconsumeTimes, body } = letter;
+  const topic = dlqTopic(target.group);
   const first = firstRecordOf(letter);
   const origin = [source.brokerName, first.physicalOffset, first.storeTimestamp].join(':');
   const id = letter.properties.get(PropertyName.UNIQ_KEY);
@@ -88,6 +110,10 @@ async function copyOnce(
   const properties = new Map(letter.properties).set(MOVED_LETTER, origin);
   // The reason of the last retry is the only one that a letter has when it has used up its attempts.
   for (const name of deliveryProperties) if (name !== RETRY_REASON) properties.delete(name);
+  // These properties name the group that has failed, or its POP retry topic.
+  const failedTopic = source.group === target.group ? undefined : failedTopicOf(source.group, letter);
+  if (failedTopic !== undefined) properties.set(PropertyName.RETRY_TOPIC, failedTopic);
+  if (properties.get(PropertyName.ORIGIN_GROUP) === source.group) properties.set(PropertyName.ORIGIN_GROUP, target.group);
   const header = {
     ...HEADER,
     topic,
