@@ -18,6 +18,8 @@ export interface IdempotencyEntry {
   readonly isolationLevel?: IsolationLevel;
   /** Set for a request. If the store ignores it, a duplicate of the request fails with AlreadyHandledError. */
   readonly reply?: IdempotentReply;
+  /** @internal How long the message has waited at its broker. A table counts a key that has expired within this time. */
+  readonly ageMs?: number;
   /** @internal Whether the key function has returned a key that seems to contain a missing value. */
   readonly isSuspect?: boolean;
   /** @internal Set only for the stores of this package. */

@@ -17,6 +17,9 @@ const TTL_MS = 24 * 60 * 60_000;
 /** Longer than the 72 hours for which brokers keep a message, so that a key outlasts a weekend without consumers and the resend of a dead letter. */
 const DATABASE_TTL_MS = 7 * TTL_MS;
 
+/** A smaller age may only be the difference between two clocks, which must not prolong a key with a short `ttlMs`. */
+const CLOCK_TOLERANCE_MS = 60_000;
+
 /**
  * Names a broadcasting process across restarts, as the folder of its offsets does. Unless the application has chosen the address, the host name is
  * added, because containers on different hosts often have the same one.
@@ -71,6 +74,7 @@ export class MessageKeys {
   prepare(connection: RocketMQConnection): void {
     this.connection = connection;
     if (this.settings.broadcasting === true) this.member = memberOf(connection);
+    else connection.stores.idempotentGroups.add(this.settings.group);
   }
 
   /**
@@ -86,10 +90,12 @@ export class MessageKeys {
     const message = context.getMessage();
     const given = this.givenKey(payload, context);
     if (given === null) return undefined;
+    const ageMs = this.connection.clock.now() - message.storeTimestamp;
     const entry = young({
       group: keyGroup ?? context.getGroup(),
       key: this.storedKey(given ?? message.messageId),
       ttlMs: this.ttlMs,
+      ageMs: ageMs > CLOCK_TOLERANCE_MS && claim.reply === undefined ? ageMs : 0,
       ...claim,
     });
     if (given === undefined) return withIdentity(entry, message, (key) => this.storedKey(key));

@@ -153,6 +153,38 @@ export function keyRaces(world: World): void {
     expect(await world.count('rocketmq_outbox')).toBe(1);
   });
 
+  it.each([true, false])('keeps the keys of a stopped group for its backlog, with transaction: %s', async (transaction) => {
+    const { topic, testing } = world;
+    const keys = () => world.count('rocketmq_idempotency');
+    const listen = (service: Service, handled: number[]) =>
+      service.listen(topic, (id) => void handled.push(id), { idempotent: { key: String, transaction } });
+    const [worker, handled] = [await world.start({ relay: false }), [] as number[]];
+    await listen(worker, handled);
+    for (const id of [1, 2]) await worker.template.send(topic, id);
+    await eventually(async () => (await keys()) === 2 && handled.length === 2);
+    await testing.advance(5 * 60_000);
+    await eventually(async () => (await world.count(`rocketmq_transactions WHERE topic = '%RETRY%${topic}'`)) === 1);
+    await worker.app.close();
+
+    // A process without the listener purges the table, while the group has a duplicate of the first message in its backlog.
+    const web = await world.start({ relay: false });
+    await web.template.send(topic, 1);
+    await testing.advance(8 * DAY_MS);
+    const daysAgo = (days: number) => `'${new Date(Date.now() - days * DAY_MS).toISOString().slice(0, 10)}'`;
+    await world.execute(`UPDATE rocketmq_idempotency SET expires_at = ${daysAgo(2)}`);
+    await table().run(entry('obsolete'), nothing);
+    await world.execute(`UPDATE rocketmq_idempotency SET expires_at = '1969-01-01' WHERE expires_at > ${daysAgo(1)}`);
+    await testing.advance(5 * 60_000);
+    await eventually(async () => (await keys()) === 2);
+
+    // The key of the second message had expired before its repeat arrived.
+    await web.template.send(topic, 2);
+    await listen(web, handled);
+    await testing.drain();
+    expect(handled.toSorted()).toEqual([1, 2, 2]);
+    await eventually(async () => (await testing.advance(5 * 60_000), await keys()) === 1);
+  });
+
   it('purges more than one batch, past a key that a handler holds', async () => {
     const runner = new TransactionRunner(world.library.adapter);
     await runner.maintain(async (query) => {

@@ -1,3 +1,5 @@
+import type { RocketMQConnection } from '../../../connection/rocketmq.connection.js';
+import { backlogAgeMs, groupsSharing } from '../tables/backlog-age.js';
 import { KeyTable } from '../tables/key-table.js';
 import { OutboxTable } from '../tables/outbox-table.js';
 import { SentTable } from '../tables/sent-table.js';
@@ -54,8 +56,9 @@ export class ModuleTables {
     return this.schemaWarnings();
   }
 
-  async purge(signal: AbortSignal): Promise<void> {
-    for (const table of this.tables) await table.purge(signal);
+  async purge(connection: RocketMQConnection, signal: AbortSignal): Promise<void> {
+    for (const table of this.tables) if (table !== this.keys) await table.purge(signal);
+    await this.keys.purge(signal, await backlogAgeMs(connection, await groupsSharing(this.log, connection), signal));
   }
 
   private get tables() {

@@ -87,7 +87,7 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
   }
 
   purge(signal: AbortSignal): Promise<void> {
-    return this.tables.purge(signal);
+    return this.tables.purge(this.connection, signal);
   }
 
   joins(): boolean {

@@ -23,8 +23,8 @@ export interface TableSql {
   readonly schema: readonly [table: string, ...more: string[]];
   /** Fails unless the table and its columns exist. */
   readonly probe: string;
-  /** Deletes expired rows, at most `limit`, without waiting for locked ones. @returns how many */
-  purge?(query: Query, limit: number): Promise<number>;
+  /** Deletes expired rows, at most `limit`, without waiting for locked ones. Those that expired within `keptMs` stay. @returns how many */
+  purge?(query: Query, limit: number, keptMs?: number): Promise<number>;
 }
 
 export interface KeyEntry {
@@ -32,6 +32,8 @@ export interface KeyEntry {
   readonly key: string;
   readonly ttlMs: number;
   readonly fingerprint?: string;
+  /** A key that has expired within this time still counts, because it was valid when the message arrived at its broker. */
+  readonly ageMs?: number;
 }
 
 /** The lease of one delivery. It has a separate row, because a listener with a transaction takes any unexpired row of a key as done. */

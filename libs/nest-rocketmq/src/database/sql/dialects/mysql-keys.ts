@@ -27,7 +27,10 @@ const fingerprintIn = (owner: string) => /^(.*)\./.exec(asciiOf(owner))?.[1];
 interface KeyRow {
   readonly id: Buffer;
   readonly owner: string;
+  readonly ageMs: number;
 }
+
+const LEFT_MICROS = `TIMESTAMPDIFF(MICROSECOND, ${NOW}, expires_at) AS left_micros`;
 
 /** Inserts the rows, and replaces those that have expired. @returns the rows that belong to an earlier delivery */
 async function take(query: Query, table: string, rows: readonly KeyRow[], ttl: number): Promise<ReadonlySet<KeyRow> | undefined> {
@@ -36,12 +39,13 @@ async function take(query: Query, table: string, rows: readonly KeyRow[], ttl: n
   if (hasInserted(await query(insert, values), rows.length)) return undefined;
   // A locking read sees the latest commit, whatever the snapshot of this transaction is.
   const ids = rows.map(({ id }) => id.toString('hex'));
-  const read = `SELECT ${HEX_ID}, owner FROM ${rowsByKey(table, 'id', ids, BINARY_ID)} WHERE expires_at > ${NOW} LOCK IN SHARE MODE`;
-  const found = rowsOf<{ hex_id: string; owner: string }>(await query(read, ids), 'hex_id', 'owner');
-  const live = new Map(found.map((row) => [hexIdOf(row), asciiOf(row.owner)]));
+  const read = `SELECT ${HEX_ID}, owner, ${LEFT_MICROS} FROM ${rowsByKey(table, 'id', ids, BINARY_ID)} LOCK IN SHARE MODE`;
+  const found = rowsOf<{ hex_id: string; owner: string; left_micros: unknown }>(await query(read, ids), 'hex_id', 'owner', 'left_micros');
+  const byId = new Map(found.map((row) => [hexIdOf(row), row]));
   const taken = new Set<KeyRow>();
   for (const row of rows) {
-    const owner = live.get(row.id.toString('hex'));
+    const stored = byId.get(row.id.toString('hex'));
+    const owner = stored && Number(stored.left_micros) > -micros(row.ageMs) ? asciiOf(stored.owner) : undefined;
     if (owner === undefined) await query(`UPDATE ${table} SET owner = ?, expires_at = ${IN_MICROS} WHERE id = ?`, [row.owner, ttl, row.id]);
     else if (owner !== row.owner) taken.add(row);
   }
@@ -55,15 +59,15 @@ function leasesIn(table: string): Pick<KeySql, 'lease' | 'endLease'> {
   const isFree = `owner = ? OR expires_at <= ${NOW}`;
   const upsert = `INSERT INTO ${table} (id, owner, expires_at) VALUES (?, ?, ${IN_MICROS})
     ON DUPLICATE KEY UPDATE owner = IF(${isFree}, ?, owner), expires_at = IF(${isFree}, ${IN_MICROS}, expires_at)`;
-  const rival = `SELECT TIMESTAMPDIFF(MICROSECOND, ${NOW}, expires_at) AS left_micros FROM ${table} WHERE id = ? AND owner <> ? FOR UPDATE`;
-  const done = `SELECT 1 AS one FROM ${table} WHERE id = ? AND expires_at > ${NOW} FOR UPDATE NOWAIT`;
+  const rival = `SELECT ${LEFT_MICROS} FROM ${table} WHERE id = ? AND owner <> ? FOR UPDATE`;
+  const done = `SELECT 1 AS one FROM ${table} WHERE id = ? AND expires_at > ${IN_MICROS} FOR UPDATE NOWAIT`;
   return {
     async lease(query, row) {
       const [id, token, duration] = [leaseIdOf(row), row.token, micros(row.leaseMs)];
       await query(upsert, [id, token, duration, token, token, token, duration]);
       const [other] = rowsOf<{ left_micros: unknown }>(await query(rival, [id, token]), 'left_micros');
       // This read locks a gap if the key is new. It comes last and never waits, so that two leases do not deadlock on that gap.
-      if (rowsOf<{ one: 1 }>(await query(done, [hashOf(row.group, row.key)]), 'one').length > 0) return 'done';
+      if (rowsOf<{ one: 1 }>(await query(done, [hashOf(row.group, row.key), -micros(row.ageMs ?? 0)]), 'one').length > 0) return 'done';
       return other === undefined ? 'acquired' : { leaseLeftMs: Math.max(1, Math.ceil(Number(other.left_micros) / 1000)) };
     },
     async endLease(query, row) {
@@ -142,7 +146,7 @@ export function keys(table: string): KeySql {
     ...leasesIn(table),
     ...repliesIn(table),
     async claim(query, entries) {
-      const rows = entries.map(({ group, key, fingerprint }) => ({ id: hashOf(group, key), owner: newOwner(fingerprint) }));
+      const rows = entries.map(({ group, key, fingerprint, ageMs = 0 }) => ({ id: hashOf(group, key), owner: newOwner(fingerprint), ageMs }));
       const taken = await take(query, table, rows, micros(entries[0]?.ttlMs ?? 0));
       return rows.map((row) => (taken?.has(row) === true ? undefined : claimOf(row)));
     },

@@ -13,6 +13,7 @@ import type { TransactionRunner } from '../runner/transaction-runner.js';
 import { markSupervised } from '../../../supervision/supervised-store.js';
 import type { BatchStore, ClaimBatch, ReadKeys } from '../../../receiving/idempotency/batch-store.js';
 import type { IdempotencyEntry, IdempotencyResult, IdempotencyStore } from '../../../receiving/idempotency/idempotency-store.js';
+import { backlogAgeMs } from '../tables/backlog-age.js';
 import { KeyTable } from '../tables/key-table.js';
 import { numberOption } from 'rocketmq-core/internal/client';
 import { TablePlace } from '../tables/table-location.js';
@@ -64,7 +65,7 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
       },
       joins: () => this.runner.owner.joins,
       database: () => ({ pool: this.runner.owner.adapter.pool, tables: [this.table] }),
-      purge: (signal) => this.keys.purge(signal),
+      purge: (signal) => this.purgeKeys(signal),
       problem: () => this.runner.waits.problem,
     });
   }
@@ -84,11 +85,11 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
   }
 
   /**
-   * Deletes expired keys. An application whose listeners use the store does this by itself.
+   * Deletes the expired keys that no backlog of its listeners needs. An application whose listeners use the store does this by itself.
    * @returns how many
    */
   purge(): Promise<number> {
-    return this.keys.purge();
+    return this.purgeKeys();
   }
 
   /**
@@ -142,6 +143,11 @@ export class SqlIdempotencyStore<Tx> implements IdempotencyStore {
       await this.runner.abortListeners();
     };
     connection.stores.addTask({ start: () => undefined, stop });
+  }
+
+  private async purgeKeys(signal?: AbortSignal): Promise<number> {
+    const ages = Array.from(this.listenerConnections, (one) => backlogAgeMs(one, one.stores.idempotentGroups, signal));
+    return this.keys.purge(signal, Math.max(0, ...(await Promise.all(ages))));
   }
 
   /** A runner cannot be used again after a shutdown, so the next application gets a new one. */

@@ -30,8 +30,9 @@ export abstract class Table<Tx, Sql extends TableSql> {
   }
 
   /** Deletes expired rows, each batch in a short transaction. @returns how many */
-  async purge(signal?: AbortSignal): Promise<number> {
-    const purgeBatch = async (query: Query) => (await this.sql.purge?.(query, PURGE_BATCH)) ?? 0;
+  async purge(signal?: AbortSignal, keptMs = 0): Promise<number> {
+    if (keptMs === Infinity) return 0;
+    const purgeBatch = async (query: Query) => (await this.sql.purge?.(query, PURGE_BATCH, keptMs)) ?? 0;
     for (let total = 0; ;) {
       const count = await this.runner.maintain(purgeBatch, UPKEEP_TIMEOUT_MS, { locksRows: true });
       total += count;
