@@ -184,7 +184,7 @@ const changingCommands = [
   'skipAccumulatedMessage -g by-command -t orders',
   `setConsumeMode ${CLUSTER} -g by-command -t orders -m POP`,
   'group reset by-command orders 0',
-  `deleteSubGroup ${CLUSTER} -g by-command`,
+  `deleteSubGroup ${CLUSTER} -g by-command --force`,
   `updateSubGroup ${CLUSTER} -g short`,
   'group delete short',
   'topic create short',

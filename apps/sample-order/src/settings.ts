@@ -40,5 +40,9 @@ export const settings = registerAs('settings', () => readSettings(process.env));
 
 /** Windows PowerShell writes files in UTF-16, in which dotenv would find no variables. The decoder follows the byte order mark. */
 export function parseEnvFile(content: Buffer): Record<string, string> {
-  return parse(legacyHookDecode(content));
+  const text = legacyHookDecode(content);
+  // The decoder replaces invalid bytes, which would silently change a password.
+  const line = text.split('\n').findIndex((one) => Object.values(parse(one)).join().includes('\uFFFD')) + 1;
+  if (line > 0) throw new Error(`line ${line} of the .env file contains invalid UTF-8: save the file as UTF-8`);
+  return parse(text);
 }

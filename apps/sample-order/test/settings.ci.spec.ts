@@ -17,4 +17,9 @@ describe('settings', () => {
   ])('are read from a file in %s with a byte order mark', (_, content) => {
     expect(parseEnvFile(content)).toEqual({ HTTP_PORT: '1', HTTP_HOST: '::' });
   });
+
+  it('are refused if a value is not UTF-8, but not for such a comment', () => {
+    expect(parseEnvFile(Buffer.from('# Größe\nHTTP_PORT=1', 'latin1'))).toEqual({ HTTP_PORT: '1' });
+    expect(() => parseEnvFile(Buffer.from('HTTP_PORT=1\nDATABASE_URL=Größe', 'latin1'))).toThrow('line 2 of the .env file');
+  });
 });

@@ -115,6 +115,11 @@ describe('backup and restore', () => {
 describe('import', () => {
   const exported = () => readFileSync(join(root, 'export.json'), 'utf8');
 
+  it('refuses a file with bytes that are not UTF-8, and names their line', async () => {
+    writeFileSync(join(root, 'latin.json'), '{ "format": 1,\r\n"brokers": [{ "brokerName": "Größe" }] }', 'latin1');
+    expect(await old.run('import --from ~/latin.json')).toEqual(refusal(2, 'line 2 contains invalid UTF-8'));
+  });
+
   it('fills a broker of another name, where no group skips a message', async () => {
     const other = await startCluster('other', { brokerName: 'broker-b' });
     writeFileSync(join(root, 'windows.json'), `\uFEFF${exported().replaceAll('\n', '\r\n')}`, 'utf16le');

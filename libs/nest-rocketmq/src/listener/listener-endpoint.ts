@@ -46,6 +46,8 @@ export interface Stall {
 /** One listener that the consumer can call: a method of a controller or a provider, or the handler of a RuntimeListener. */
 export interface ListenerEndpoint {
   readonly settings: ListenerSettings;
+  /** The keys of the patterns that the listener handles, if it was declared with Nest's decorators. */
+  readonly patternKeys?: readonly string[];
   /** For a handler with one of Nest's decorators, whose settings are named after its pattern: the name of its method. */
   readonly patternHandler?: string | undefined;
   /** Set for an idempotent listener. */

@@ -205,3 +205,32 @@ it('warns once about a pattern that a process receives but has no handler for', 
   await eventually(() => isHandled);
   expect(apps.warnings).toEqual([expect.stringMatching(/is skipping messages in books:lost.*'literal-pattern'/)]);
 });
+
+it('leaves a new pattern to the process that has its handler during a deployment', async () => {
+  const refunds = new Arrivals<number>();
+  const options = { consumeFrom, group: 'tills' } as const;
+  @Controller()
+  class Sales {
+    @onEvent('sales', options)
+    take() {}
+  }
+  @Controller()
+  class Refunds {
+    @onEvent('sales:refunded', options)
+    take(id: number) {
+      refunds.add(id);
+    }
+  }
+  await apps.testing.createTopic('sales', 4);
+  const old = await apps.started({ controllers: [Sales] });
+  const { client } = await apps.started({ controllers: [Sales, Refunds] });
+  const ids = Array.from({ length: 8 }, (_, id) => id);
+  for (const id of ids) await lastValueFrom(client.emit('sales:refunded', id));
+  const waiting = () => old.connection.unwrap().admin().delayed.retries();
+  await eventually('the old process has met its share', waiting, ({ items }) => items.length + refunds.items.length === ids.length);
+  expect(refunds.items.length).toBeLessThan(ids.length);
+  await old.app.close();
+  await apps.testing.advance(60_000);
+  expect((await refunds.atLeast(ids.length)).toSorted((a, b) => a - b)).toEqual(ids);
+  expect(apps.warnings.filter((text) => text.includes('is skipping'))).toEqual([]);
+});

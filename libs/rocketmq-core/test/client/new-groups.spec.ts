@@ -179,6 +179,12 @@ describe('a new group on a quiet broker', () => {
     },
   );
 
+  it.each(modes.slice(0, 3))('warns when its %s consumer starts at the beginning by default', async (_, mode) => {
+    await start();
+    const warnings = await warningsAfter(90 * 24, { ...mode, consumeFromWhere: undefined });
+    expect(warnings).toEqual([expect.stringMatching(/topic orders, which has 8 messages from more than 72 h ago.*consumeFrom/)]);
+  });
+
   it('does not warn if it has asked for old messages or does not receive them', async () => {
     await start();
     expect(await warningsAfter(100, { group: 'first', consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' })).toEqual([]);

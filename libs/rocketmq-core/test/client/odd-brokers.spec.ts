@@ -82,6 +82,26 @@ describe('client of a scripted broker', () => {
     expect(error).toMatchObject({ reason: 'connection', outcome: 'unknown', retrySafe: false, attempts: 3 });
   });
 
+  it.each([
+    ['connect to 10.0.0.1:10911 failed', 'failed'],
+    ['cannot find broker b', 'failed'],
+    ['send request to <10.0.0.1:10911> failed', 'unknown'],
+    ['wait response on the channel <10.0.0.1:10911> timeout, 3000(ms)', 'unknown'],
+  ])("waits for a broker of which Apache's proxy says: %s", async (remark, outcome) => {
+    const store = broker.send;
+    let refusals = Infinity;
+    broker.send = (request) => ((refusals -= 1) >= 0 ? { code: ResponseCode.SYSTEM_ERROR, remark } : store(request));
+    const message = { topic: 'T', body: 'x' };
+    expect(await failureOf((await produce()).send(message))).toMatchObject({
+      outcome,
+      message: expect.stringContaining('waitForBrokerMs'),
+    });
+    refusals = 8;
+    const patient = client.producer({ group: 'patient', waitForBrokerMs: 60_000 });
+    await patient.start();
+    expect(await patient.send(message)).toMatchObject({ status: 'SEND_OK' });
+  });
+
   it('does not know what became of a message when the caller gives up', async () => {
     const controller = new AbortController();
     broker.send = () => {

@@ -16,8 +16,8 @@ import { Code } from '../wire/enums.js';
 import { refuse, succeeded } from '../wire/status.js';
 import type { Leases } from './leases.js';
 
-/** As Java: ConsumeInitMode.MAX, which Apache's proxy always sends. */
-const START_AT_END = 1;
+/** As Java: ConsumeInitMode.MIN. Apache's proxy sends MAX, with which a new group silently skips the messages of an old topic. */
+const START_AT_FIRST = 0;
 const ANY_QUEUE = -1;
 /** Between two looks at a topic that does not exist yet, or at a broker that holds no request. */
 const PAUSE_MS = 200;
@@ -135,7 +135,7 @@ export class Polling {
         ...selectionOf(wanted, heldMs),
         maxMsgNums: wanted.count,
         invisibleTime: wanted.invisibleMs,
-        initMode: START_AT_END,
+        initMode: START_AT_FIRST,
       };
       const ext = new Map([[FROM_GRPC_CLIENT, 'true']]);
       return { brokerName, header, ext, timeoutMs: heldMs + ANSWER_MS, onLate };

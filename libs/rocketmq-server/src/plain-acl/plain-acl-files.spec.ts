@@ -135,7 +135,7 @@ describe('the accounts of RocketMQ 4.x', () => {
       shipped.replace('globalWhiteRemoteAddresses:\n  - 10.10.103.*\n  - 192.168.0.*', 'globalWhiteRemoteAddresses: 10.*'),
       'line 1: expected a list',
     ],
-    ['has another encoding', Buffer.from(shipped.replace('# if', '# Schlüssel: if'), 'latin1'), 'line 23: invalid UTF-8'],
+    ['has another encoding', Buffer.from(shipped.replace('# if', '# Schlüssel: if'), 'latin1'), 'line 23 contains invalid UTF-8'],
     ['declares an unknown encoding', `# coding: gkb\n${shipped}`, 'plain_acl.yml line 1 declares the unknown encoding "gkb"'],
   ])('are refused with the line when the file %s', (_, content, message) => {
     write('plain_acl.yml', content);

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from 'rocketmq-core/internal/base';
-import { decodeText, type Logger } from 'rocketmq-core/internal/runtime';
+import { assertDecoded, DECLARE_ENCODING, decodeText, type Logger } from 'rocketmq-core/internal/runtime';
 import type { MigratedUser } from './account-policies.js';
 import { readPlainAcl, type MigratedAccount } from './plain-acl.js';
 
@@ -66,18 +66,12 @@ function yamlFilesBelow(folder: string): string[] {
 }
 
 function textOf(path: string): string {
-  // Java's parser takes a lone CR for a line end, as YAML 1.1 does.
-  const text = decoded(path).replace(/\r(?!\n)/g, '\n');
-  const damagedAt = text.indexOf('\uFFFD');
-  if (damagedAt < 0) return text;
-  const line = text.slice(0, damagedAt).split('\n').length;
-  throw new Error(`${path} line ${line}: invalid UTF-8. Save the file as UTF-8, or begin it with the line "# coding: gbk"`);
-}
-
-function decoded(path: string): string {
   const bytes = readFileSync(path);
   try {
-    return decodeText(bytes);
+    const text = decodeText(bytes);
+    assertDecoded(text, 1, DECLARE_ENCODING);
+    // Java's parser takes a lone CR for a line end, as YAML 1.1 does.
+    return text.replace(/\r(?!\n)/g, '\n');
   } catch (cause) {
     throw new Error(`${path} ${messageOf(cause)}`, { cause });
   }

@@ -2,7 +2,7 @@ import { open, readFile, rm, stat } from 'node:fs/promises';
 import type { ImportedItem } from 'rocketmq-core/client';
 import { metadataKinds } from 'rocketmq-core/internal/client';
 import type { MetadataExport } from 'rocketmq-core/internal/protocol';
-import { decodeText } from 'rocketmq-core/internal/runtime';
+import { assertDecoded, decodeText } from 'rocketmq-core/internal/runtime';
 import { defineCommand, flag, optional, required, type ValuesOf } from '../definition/command.js';
 import { UsageError } from '../definition/errors.js';
 import { messageOf } from 'rocketmq-core/internal/base';
@@ -54,7 +54,9 @@ async function writeExport(path: string, text: string): Promise<void> {
 async function readExport(path: string, { admin, output }: Session): Promise<MetadataExport> {
   try {
     if ((await stat(path)).size > FILE_SIZE_MAX) throw new UsageError(TOO_LARGE);
-    return admin.metadata.parse(decodeText(await readFile(path)));
+    const text = decodeText(await readFile(path));
+    assertDecoded(text);
+    return admin.metadata.parse(text);
   } catch (error) {
     const mistakes = messageOf(error).split('\n');
     if (mistakes.length === 1) throw new UsageError(`failed to import ${path}: ${messageOf(error)}`);

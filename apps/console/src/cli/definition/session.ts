@@ -35,14 +35,7 @@ export class Session {
     private readonly stdin: Readable,
     readonly signal: AbortSignal,
   ) {
-    // Of the client's log, an operator needs only the warnings about incomplete results.
-    this.client = this.createClient({
-      logger: {
-        log: (_, message, { absentBroker } = {}) => {
-          if (typeof absentBroker === 'string') this.notice({ kind: 'stopped', source: absentBroker, message });
-        },
-      },
-    });
+    this.client = this.createClient({});
     this.admin = this.client.admin();
   }
 
@@ -62,7 +55,13 @@ export class Session {
 
   /** A further client of the cluster, which ends with the session. */
   createClient(options: ClientOptions): ClientInstance {
-    const client = new ClientInstance({ ...this.options, ...options });
+    // Of the client's log, an operator needs only the warnings about incomplete results.
+    const logger: ClientOptions['logger'] = {
+      log: (_, message, { absentBroker } = {}) => {
+        if (typeof absentBroker === 'string') this.notice({ kind: 'stopped', source: absentBroker, message });
+      },
+    };
+    const client = new ClientInstance({ ...this.options, logger, ...options });
     this.clients.push(client);
     return client;
   }

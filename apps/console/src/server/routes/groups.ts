@@ -145,7 +145,8 @@ export const groupHandlers = {
   'GET group/pending': async ({ group }, view) => ({ pending: await view.admin.groups.pending(group, await allMasters(view)) }),
 
   async 'DELETE group'({ group, force }, view) {
-    if (force !== true) await view.admin.groups.assertNothingPending(group, await allMasters(view));
+    const addresses = (await view.admin.cluster.scope()).masters.map(({ address }) => address);
+    if (force !== true) await view.admin.groups.assertNothingPending(group, addresses);
     await view.admin.groups.delete(group, { deleteTopics: true, force: true });
   },
 

@@ -24,6 +24,7 @@ import { asError, ListenerConflictError } from '../../common/errors.js';
 import type { Messages } from '../../listener/fault-injector.js';
 import type { ListenerEndpoint, RedeliveryRule } from '../../listener/listener-endpoint.js';
 import { KeyMixture } from './key-mixture.js';
+import { reportPatterns } from './member-patterns.js';
 import { StartAnnouncements } from './start-announcements.js';
 import type { StartTurn } from './start-together.js';
 
@@ -340,6 +341,7 @@ export class GroupRunner {
     };
     const created = namingListeners(listeners, () => connection.unwrap().pushConsumer(options));
     created.reportedProblems = () => connection.problems.reportFor(group);
+    reportPatterns(created, listeners);
     created.noReplies = batchDestinations(listeners, this.topicsOf);
     this.consumer = created;
     this.servedListeners = listeners;

@@ -1,7 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ConsumeResult, ReceivedMessage } from 'rocketmq-core/client';
 import { ListenerConflictError } from '../../common/errors.js';
-import { warnUnlessSilenced, type WarningOptions } from '../../common/heuristic-warnings.js';
+import { warnUnlessSilenced } from '../../common/heuristic-warnings.js';
+import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
+import { MemberPatterns } from '../consumers/member-patterns.js';
 import { contentOf, fingerprintOf } from '../idempotency/fingerprint.js';
 import type { EndpointCall, ListenerEndpoint, RedeliveryRule } from '../../listener/listener-endpoint.js';
 import type { ListenerSettings } from '../../listener/listener-options.js';
@@ -78,6 +80,8 @@ class PatternDispatcher implements ListenerEndpoint {
   readonly patternHandler: string | undefined;
   readonly handlers: readonly ListenerEndpoint[];
   readonly replies: boolean;
+  readonly patternKeys: readonly string[];
+  private readonly members: MemberPatterns;
   /** A retry is for the whole group, so it would otherwise repeat the handlers that have not failed. */
   private readonly succeeded = new Map<string, ReadonlySet<Route>>();
   private readonly unmatched = new Set<string>();
@@ -85,12 +89,14 @@ class PatternDispatcher implements ListenerEndpoint {
   /** @param routes the subscription of the first one covers those of the others */
   constructor(
     private readonly routes: Routes,
-    private readonly options: WarningOptions,
+    private readonly connection: RocketMQConnection,
   ) {
     this.settings = routes[0].endpoint.settings;
     this.patternHandler = routes[0].endpoint.patternHandler;
     this.handlers = routes.map(({ endpoint }) => endpoint);
     this.replies = this.handlers.some(({ replies }) => replies === true);
+    this.patternKeys = routes.map(({ key }) => key);
+    this.members = new MemberPatterns(connection, this.settings.group);
   }
 
   async prepare(all?: readonly ListenerEndpoint[]): Promise<void> {
@@ -117,7 +123,8 @@ class PatternDispatcher implements ListenerEndpoint {
       const results = await route.endpoint.handle([first, ...others], call, redelivery);
       own.forEach(({ done, failures }, at) => (results[at] === undefined ? done.add(route) : failures.push(results[at])));
     });
-    await Promise.all(calls);
+    const unmatched = deliveries.filter(({ routes, failures }) => routes.length + failures.length === 0);
+    await Promise.all([...calls, ...unmatched.map(({ message, failures }) => this.leaveOrSkip(message, failures))]);
     return deliveries.map(({ id, done, failures }) => {
       if (id !== undefined) this.remember(id, failures.length > 0 ? done : undefined);
       return failures.find(isRetry) ?? failures[0];
@@ -127,7 +134,6 @@ class PatternDispatcher implements ListenerEndpoint {
   private deliveryOf(message: ReceivedMessage) {
     const ranks = this.routes.map((route) => rankOf(route, message));
     const best = Math.max(...ranks);
-    if (best === Rank.none) this.warnAboutUnmatched(message);
     const routes = best === Rank.none ? [] : this.routes.filter((_, at) => ranks[at] === best);
     const texts = new Set(routes.map(({ pattern }) => pattern.text));
     if (best === Rank.annotated && texts.size > 1) {
@@ -138,15 +144,21 @@ class PatternDispatcher implements ListenerEndpoint {
     return { message, id, routes, done: new Set(id === undefined ? [] : this.succeeded.get(id)), failures: [] as ConsumeResult[] };
   }
 
-  /** Members forward messages by their subscriptions, which do not show the patterns that share one. */
+  /** A retry gives the message to the whole group again, whose members all have the handler when a deployment has ended. */
+  private async leaveOrSkip(message: ReceivedMessage, failures: ConsumeResult[]): Promise<void> {
+    const key = message.properties.get(PATTERN_PROPERTY);
+    if (key === undefined || this.settings.broadcasting === true || !(await this.members.mayHandle(key))) this.warnAboutUnmatched(message);
+    else failures.push({ retry: true, reason: 'only another process of the group has a handler for the pattern' });
+  }
+
   private warnAboutUnmatched({ topic, tags }: ReceivedMessage): void {
     const address = tags === undefined ? topic : `${topic}:${tags}`;
     if (this.unmatched.has(address) || this.unmatched.size >= UNMATCHED_MAX) return;
     this.unmatched.add(address);
     const text =
-      `the group ${this.settings.group} is skipping messages in ${address}, because this process has no handler for their pattern. ` +
-      'If a deployment adds that handler, send the pattern only after all processes have it, or give the handler its own group';
-    warnUnlessSilenced(this.options, 'literal-pattern', this.settings.name, text);
+      `the group ${this.settings.group} is skipping messages in ${address}, because it has no handler for their pattern. ` +
+      'Deploy the handler before you send its pattern, or give it its own group';
+    warnUnlessSilenced(this.connection.options, 'literal-pattern', this.settings.name, text);
   }
 
   private remember(id: string, done: ReadonlySet<Route> | undefined): void {
@@ -171,7 +183,7 @@ const canShare = (a: Route, b: Route): boolean =>
 const covers = (a: Route, b: Route): boolean => a.tags === undefined || isDeepStrictEqual(a.tags, b.tags);
 
 /** The listeners for handlers with Nest's decorators. Handlers that overlap but cannot share a listener stay apart, so their group reports the conflict. */
-export function dispatchersOf(handlers: readonly PatternHandler[], options: WarningOptions): readonly ListenerEndpoint[] {
+export function dispatchersOf(handlers: readonly PatternHandler[], connection: RocketMQConnection): readonly ListenerEndpoint[] {
   const widestFirst = handlers.map(routeOf).sort((a, b) => Number(a.tags !== undefined) - Number(b.tags !== undefined));
   const sets: [Route, ...Route[]][] = [];
   for (const route of widestFirst) {
@@ -179,5 +191,5 @@ export function dispatchersOf(handlers: readonly PatternHandler[], options: Warn
     if (set === undefined) sets.push([route]);
     else set.push(route);
   }
-  return sets.map((routes) => new PatternDispatcher(routes, options));
+  return sets.map((routes) => new PatternDispatcher(routes, connection));
 }

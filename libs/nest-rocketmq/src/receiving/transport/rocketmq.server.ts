@@ -372,7 +372,7 @@ export class RocketMQServer extends Server implements CustomTransportStrategy {
       if (nest === undefined) separate.push(endpoint);
       else dispatched.push({ endpoint, pattern: nest.pattern, isEventHandler: handler.isEventHandler === true });
     }
-    return [...separate, ...dispatchersOf(dispatched, connection.options)];
+    return [...separate, ...dispatchersOf(dispatched, connection)];
   }
 
   private async drain(): Promise<void> {

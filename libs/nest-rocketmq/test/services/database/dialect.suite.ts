@@ -6,7 +6,7 @@ import { TransactionLog } from '../../../src/database/sql/tables/transaction-log
 import { TransactionRunner } from '../../../src/database/sql/runner/transaction-runner.js';
 import { signal } from '../../kit/listening.js';
 import { MANY } from './adapter.suite.js';
-import { numbers } from './service.js';
+import { numbers, type Service } from './service.js';
 import { sharedProducerGroup } from './shared-group.suite.js';
 import type { World } from './world.js';
 

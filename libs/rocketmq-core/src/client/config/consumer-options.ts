@@ -177,7 +177,8 @@ export function startSettings({ consumeFromWhere, consumeTimestamp, messageModel
       `consumeTimestamp is ${consumeTimestamp}, but must be a number of milliseconds since the epoch`,
     );
   const place = valueOr(consumeFromWhere, byDefault) as ConsumeFromWhere;
-  return { consumeFromWhere: choiceOption('consumeFromWhere', place, places), consumeTimestamp };
+  const isStartChosen = valueOr(consumeFromWhere, undefined) !== undefined;
+  return { consumeFromWhere: choiceOption('consumeFromWhere', place, places), consumeTimestamp, isStartChosen };
 }
 
 function pullSettings(options: PushConsumerOptions) {

@@ -30,7 +30,9 @@ const absent = (group: string) => ({
 async function infoWithProblems(consumer: AdministeredConsumer) {
   const problems = (await consumer.reportedProblems?.()) ?? [];
   const info = consumer.runningInfo();
-  return problems.length === 0 ? info : { ...info, properties: new Map(info.properties).set(PROBLEMS_PROPERTY, encodeProblems(problems)) };
+  const properties = new Map([...info.properties, ...(consumer.reportedProperties ?? [])]);
+  if (problems.length > 0) properties.set(PROBLEMS_PROPERTY, encodeProblems(problems));
+  return { ...info, properties };
 }
 
 async function unblock(consumer: AdministeredConsumer, copy: StoredCopy) {

@@ -10,7 +10,7 @@ import { ProblemTable } from '../problems/problem-table.js';
 import { checkFilters, type FilterCheckParts } from './filter-check.js';
 import type { ConsumerState, GroupConsumer } from './group-consumer.js';
 import { GroupPeers } from './members/group-peers.js';
-import { warnOfOldMessages } from './old-messages.js';
+import { queuesOfNewGroup, warnOfOldMessages } from './old-messages.js';
 import { outlastHeldPops } from './pop/pop-filter.js';
 import { ShutdownTime } from './shutdown-time.js';
 import { DEFAULT_START_AGE_MS, FirstQueues } from './start-position.js';
@@ -22,6 +22,7 @@ interface LifecycleParts extends Omit<FilterCheckParts, 'group' | 'timeoutMs'> {
     readonly group: string;
     readonly messageModel?: string;
     readonly consumeFromWhere: ConsumeFromWhere;
+    readonly isStartChosen?: boolean;
     readonly consumeTimestamp?: number | undefined;
   };
   readonly calls: BrokerCalls;
@@ -157,8 +158,10 @@ export class ConsumerLifecycle {
     const { firstQueues } = this;
     const parts = { group, consumeFromWhere, consumeTimestamp, offsets, firstQueues, calls, table, timeoutMs, clock, logger };
     const storeInTopic = async (topic: string) => {
-      const replayed = await storeTopicStart(table.subscribeQueues(topic), { ...parts, membership: this.parts.membership });
-      await warnOfOldMessages(topic, replayed, parts);
+      const queues = table.subscribeQueues(topic);
+      const replayed = await storeTopicStart(queues, { ...parts, membership: this.parts.membership });
+      const startsFirstByDefault = consumeFromWhere === 'CONSUME_FROM_FIRST_OFFSET' && settings.isStartChosen === false;
+      await warnOfOldMessages(topic, startsFirstByDefault ? await queuesOfNewGroup(queues, offsets) : replayed, parts);
     };
     await Promise.all(topics.map(storeInTopic));
     if (settings.messageModel === 'BROADCASTING') await offsets.commitAll();

@@ -21,6 +21,8 @@ export interface AdministeredConsumer {
   /** @internal */
   reportedProblems?(): Promise<readonly ApplicationProblem[]>;
   /** @internal */
+  readonly reportedProperties?: ReadonlyMap<string, string>;
+  /** @internal */
   unblock?(copy: StoredCopy): Promise<UnblockResult>;
   /** @internal */
   consumeForwarded?(message: MessageExt, brokerName: string, step: ForwardStep, pollingId: string): Promise<ConsumeMessageDirectlyResult>;

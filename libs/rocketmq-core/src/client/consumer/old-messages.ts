@@ -1,8 +1,9 @@
-import { DEFAULT_RESERVED_HOURS, GetEarliestMsgStoretime, MASTER_ID, type MessageQueue } from '../../protocol/index.js';
+import { DEFAULT_RESERVED_HOURS, GetEarliestMsgStoretime, isRetryTopic, MASTER_ID, type MessageQueue } from '../../protocol/index.js';
 import type { Clock, Logger } from '../../runtime/index.js';
 import { isCallRefused, unknownBroker } from '../errors.js';
 import { type BrokerCalls, queueHeader } from '../instance/calls.js';
 import type { RouteTable } from '../instance/route-table.js';
+import type { GroupOffsets } from '../offsets/group-offsets.js';
 import { PulledPositions } from './pulled-positions.js';
 import { positionAt } from './start-position.js';
 
@@ -25,9 +26,9 @@ interface OldMessages {
 const HOUR_MS = 3_600_000;
 
 /**
- * Warns if a new group is about to receive messages that its user expects to have expired. A broker with little traffic deletes nothing, and it
- * starts a new group at the beginning of every queue whose first message is still in memory.
- * @param queues those of the topic that the group reads from the beginning, although it has asked for the end
+ * Warns if a new group is about to receive messages that its user expects to have expired. A broker with little traffic deletes nothing. A new
+ * group starts at the beginning by default, and even one that asks for the end does so in every queue whose first message is still in memory.
+ * @param queues those of the topic that the group reads from the beginning without having asked for that
  */
 export async function warnOfOldMessages(topic: string, queues: readonly MessageQueue[], parts: OldMessageParts): Promise<void> {
   // A failed lookup must not fail the start.
@@ -43,9 +44,21 @@ export async function warnOfOldMessages(topic: string, queues: readonly MessageQ
     'warn',
     `the new group ${group} starts at the beginning of the topic ${topic}, which has ${count} ${count === 1 ? 'message' : 'messages'} from ` +
       `more than ${reservedHours} h ago, the oldest from ${age} ago. To skip them, reset the group's offsets. A new group avoids old messages with ` +
-      'consumeFrom: { timestamp: new Date() }, or in the client with CONSUME_FROM_TIMESTAMP',
+      'consumeFrom: { timestamp: new Date() }, or in the client with CONSUME_FROM_TIMESTAMP. To receive them without this warning, ask for the first message',
     { group, topic, count, ageHours },
   );
+}
+
+/** @returns the queues of a topic if the group has no offset in any of them. The first one is asked alone, because it usually settles the question */
+export async function queuesOfNewGroup(
+  queues: readonly MessageQueue[],
+  offsets: Pick<GroupOffsets, 'fetch'>,
+): Promise<readonly MessageQueue[]> {
+  // A failed lookup must not fail the start.
+  const isNew = async (queue: MessageQueue) => (await offsets.fetch(queue, true).catch(() => 0)) === undefined;
+  const [first, ...others] = queues;
+  if (first === undefined || isRetryTopic(first.topic) || !(await isNew(first))) return [];
+  return (await Promise.all(others.map(isNew))).every(Boolean) ? queues : [];
 }
 
 async function oldMessagesIn(queue: MessageQueue, parts: OldMessageParts): Promise<OldMessages | undefined> {

@@ -73,9 +73,28 @@ export function suggestsAbsence(attempt: Attempt): boolean {
   return attempt.code === ResponseCode.GO_AWAY || (suggestsFailover(attempt) && !isThrottling(attempt));
 }
 
+/** Apache's proxy passes on the failure of its own request as SYSTEM_ERROR. As Java: the exceptions of its remoting client, and ClusterMessageService. */
+const proxyFailures = [
+  { remark: /^(connect to \S+ failed|cannot find broker \S+)$/, reason: 'connection', sent: false },
+  { remark: /^send request to <\S+> failed/, reason: 'connection', sent: true },
+  { remark: /^wait response on the channel <\S+> timeout/, reason: 'timeout', sent: true },
+] as const;
+
+/** Such an answer counts as if this client had lost the broker itself. */
+function lostBehindProxy({ code, remark = '' }: SendAnswer): Attempt | undefined {
+  const found = code === ResponseCode.SYSTEM_ERROR ? proxyFailures.find((failure) => failure.remark.test(remark)) : undefined;
+  if (found === undefined) return undefined;
+  const { reason, sent } = found;
+  return {
+    kind: 'broken',
+    error: new OperationFailed(reason, `the proxy has lost its broker: ${remark}`, { retriable: true, sent }),
+    sent,
+  };
+}
+
 export function attemptOf(queue: MessageQueue, answer: SendAnswer): Attempt {
   const status = statusByCode.get(answer.code);
-  if (status === undefined) return { kind: 'refused', ...refusalOf(answer) };
+  if (status === undefined) return lostBehindProxy(answer) ?? { kind: 'refused', ...refusalOf(answer) };
   const { msgId, queueId, queueOffset, transactionId, recallHandle, MSG_REGION } = answer.header;
   if (msgId === undefined || queueId === undefined || queueOffset === undefined) {
     return { kind: 'broken', error: new OperationFailed('refused', "the broker's response is incomplete"), sent: true };

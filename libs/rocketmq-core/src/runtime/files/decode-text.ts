@@ -18,3 +18,18 @@ export function decodeText(bytes: Uint8Array): string {
     throw new Error(`line 1 declares the unknown encoding "${label}": write a name such as gbk or utf-8, or remove that line`);
   return standard.legacyHookDecode(bytes, label);
 }
+
+/**
+ * Refuses a text in which `decodeText` has replaced bytes. The error does not quote it, because it may be a password.
+ * @param firstLine the line of the file at which the text begins
+ * @param remedy an alternative to saving the file as UTF-8, if its format has one
+ */
+export function assertDecoded(text: string, firstLine = 1, remedy = ''): void {
+  const damagedAt = text.indexOf('\uFFFD');
+  if (damagedAt < 0) return;
+  const line = firstLine + text.slice(0, damagedAt).split(/\r\n?|\n/).length - 1;
+  throw new Error(`line ${line} contains invalid UTF-8: save the file as UTF-8${remedy}`);
+}
+
+/** The remedy for formats in which `#` begins a comment. */
+export const DECLARE_ENCODING = ', or begin it with the line "# coding: gbk"';

@@ -1,4 +1,4 @@
-import { decodeText } from './decode-text.js';
+import { assertDecoded, DECLARE_ENCODING, decodeText } from './decode-text.js';
 import { readPropertiesRows, type PropertiesRow } from './properties-file.js';
 
 /**
@@ -13,12 +13,7 @@ export function readSettingsFile(content: string | Uint8Array): PropertiesRow[] 
   const zeroed = rows.find(({ key }) => key.includes('\0'));
   if (zeroed !== undefined)
     throw new Error(`line ${zeroed.line} contains zero bytes: save the file as UTF-8, or as UTF-16 with a byte order mark`);
-  const damaged = rows.find(({ key, value }) => `${key}${value}`.includes('\uFFFD'));
-  if (damaged !== undefined) {
-    // The value may be a password.
-    const { line, key } = damaged;
-    throw new Error(`line ${line}, ${key}=…, contains invalid UTF-8: save the file as UTF-8, or begin it with the line "# coding: gbk"`);
-  }
+  for (const { key, value, line } of rows) assertDecoded(`${key}=${value}`.replace(/[\r\n]/g, ''), line, DECLARE_ENCODING);
   return rows;
 }
 

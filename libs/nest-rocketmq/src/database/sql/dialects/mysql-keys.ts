@@ -146,7 +146,11 @@ export function keys(table: string): KeySql {
     ...leasesIn(table),
     ...repliesIn(table),
     async claim(query, entries) {
-      const rows = entries.map(({ group, key, fingerprint, ageMs = 0 }) => ({ id: hashOf(group, key), owner: newOwner(fingerprint), ageMs }));
+      const rows = entries.map(({ group, key, fingerprint, ageMs = 0 }) => ({
+        id: hashOf(group, key),
+        owner: newOwner(fingerprint),
+        ageMs,
+      }));
       const taken = await take(query, table, rows, micros(entries[0]?.ttlMs ?? 0));
       return rows.map((row) => (taken?.has(row) === true ? undefined : claimOf(row)));
     },

@@ -33,16 +33,18 @@ export const asciiOf = (value: string | Uint8Array) => textOf(value).trimEnd();
 export const hexIdOf = (row: { readonly hex_id: string }) => asciiOf(row.hex_id).toLowerCase();
 
 /** A DELETE over a range would lock its gaps and block new keys, so the ids come from a plain read. */
-export const purgeOf = (table: string) => async (query: Query, limit: number, keptMs = 0) => {
-  const isExpired = `expires_at <= ${NOW} - INTERVAL ${micros(keptMs)} MICROSECOND`;
-  const idsIn = (result: unknown) => rowsOf<{ hex_id: string }>(result).map(hexIdOf);
-  const expired = idsIn(await query(`SELECT ${HEX_ID} FROM ${table} WHERE ${isExpired} LIMIT ${limit}`));
-  if (expired.length === 0) return 0;
-  const lock = `SELECT ${HEX_ID} FROM ${rowsByKey(table, 'id', expired, BINARY_ID)} WHERE ${isExpired} FOR UPDATE SKIP LOCKED`;
-  const locked = idsIn(await query(lock, expired));
-  if (locked.length > 0) await query(`DELETE target FROM ${rowsByKey(table, 'id', locked, BINARY_ID)}`, locked);
-  return locked.length;
-};
+export const purgeOf =
+  (table: string) =>
+  async (query: Query, limit: number, keptMs = 0) => {
+    const isExpired = `expires_at <= ${NOW} - INTERVAL ${micros(keptMs)} MICROSECOND`;
+    const idsIn = (result: unknown) => rowsOf<{ hex_id: string }>(result).map(hexIdOf);
+    const expired = idsIn(await query(`SELECT ${HEX_ID} FROM ${table} WHERE ${isExpired} LIMIT ${limit}`));
+    if (expired.length === 0) return 0;
+    const lock = `SELECT ${HEX_ID} FROM ${rowsByKey(table, 'id', expired, BINARY_ID)} WHERE ${isExpired} FOR UPDATE SKIP LOCKED`;
+    const locked = idsIn(await query(lock, expired));
+    if (locked.length > 0) await query(`DELETE target FROM ${rowsByKey(table, 'id', locked, BINARY_ID)}`, locked);
+    return locked.length;
+  };
 
 export const expiringTable = (table: string, ...columns: string[]) => `CREATE TABLE IF NOT EXISTS ${table} (
   ${columns.join(',\n  ')},

@@ -13,12 +13,16 @@ export const LIMIT_IDLE_TIME = `set_config(${IDLE_TIMEOUT},
 export const createIndex = (table: string, name: string) =>
   `CREATE INDEX IF NOT EXISTS ${table.replace(/^".*"\./s, '').replace('.', '_')}_${name} ON ${table}`;
 
-export const purgeOf = (table: string) => async (query: Query, limit: number, keptMs = 0) => {
-  const isExpired = `expires_at <= now() - $2::double precision * interval '1 millisecond'`;
-  // Without the order, statistics that are hours old make a scan of the table look cheaper than the index.
-  const expired = `SELECT ctid FROM ${table} WHERE ${isExpired} ORDER BY expires_at LIMIT $1::int FOR UPDATE SKIP LOCKED`;
-  // The partitions of a table repeat each other's ctids, hence the second test.
-  const purge = `DELETE FROM ${table} WHERE ctid = ANY(ARRAY(${expired})) AND ${isExpired} RETURNING 1`;
-  const [row] = rowsOf<{ count: number }>(await query(`WITH purged AS (${purge}) SELECT count(*)::int AS count FROM purged`, [limit, keptMs]));
-  return row?.count ?? 0;
-};
+export const purgeOf =
+  (table: string) =>
+  async (query: Query, limit: number, keptMs = 0) => {
+    const isExpired = `expires_at <= now() - $2::double precision * interval '1 millisecond'`;
+    // Without the order, statistics that are hours old make a scan of the table look cheaper than the index.
+    const expired = `SELECT ctid FROM ${table} WHERE ${isExpired} ORDER BY expires_at LIMIT $1::int FOR UPDATE SKIP LOCKED`;
+    // The partitions of a table repeat each other's ctids, hence the second test.
+    const purge = `DELETE FROM ${table} WHERE ctid = ANY(ARRAY(${expired})) AND ${isExpired} RETURNING 1`;
+    const [row] = rowsOf<{ count: number }>(
+      await query(`WITH purged AS (${purge}) SELECT count(*)::int AS count FROM purged`, [limit, keptMs]),
+    );
+    return row?.count ?? 0;
+  };

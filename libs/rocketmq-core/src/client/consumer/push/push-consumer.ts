@@ -55,6 +55,8 @@ export class PushConsumer implements GroupConsumer {
   reportedProblems = (): Promise<readonly ApplicationProblem[]> => Promise.resolve(this.failingMessages);
   /** A framework sets this to the destinations of its listeners that never reply to a request. @internal */
   noReplies: readonly string[] = [];
+  /** What a framework adds to the report that other members and administrators can ask for. @internal */
+  readonly reportedProperties = new Map<string, string>();
   private readonly repeats: RepeatedFailures;
   private readonly blocking: BlockingMessages;
   private readonly lifecycle: ConsumerLifecycle;
