@@ -45,76 +45,128 @@ type Change = (suspect: Field, siblings: readonly Field[]) => typeof OMITTED | t
 
 const dataProperty = (value: unknown) => ({ value, enumerable: true, configurable: true, writable: true });
 
-/** A copy of an object that records what a schema looks at. */
-class Probe {
+/** An assignment to `__proto__` would change the prototype, but defining every field makes an object many times slower. */
+function put(members: Members, key: string, value: unknown): void {
+  if (key === '__proto__') Object.defineProperty(members, key, dataProperty(value));
+  else members[key] = value;
+}
+
+/**
+ * A copy of an object that records what a schema looks at. If the object has suspects, the copy is a proxy with this probe as its handler, because
+ * a schema can also depend on a field without reading its value, by listing the keys or by asking for one of them.
+ */
+class Probe implements ProxyHandler<Members> {
   readonly copy: object;
-  private readonly fields: readonly Field[];
+  private readonly fields: Field[] = [];
+  /** The suspects that the schema has not overwritten. */
+  private readonly suspects = new Map<PropertyKey, Field>();
 
   constructor(
     private readonly input: unknown,
     members: Members,
-    output: unknown,
+    private readonly output: unknown,
   ) {
-    const copy = Array.isArray(members) ? [] : {};
-    this.fields = Object.keys(members).map((key) => {
-      const field: Field = { key, value: members[key], isSuspect: isSuspect(members, key, output), isRead: false, isListed: false };
+    const copy = (Array.isArray(members) ? [] : {}) as Members;
+    for (const key of Object.keys(members)) {
+      const value = members[key];
+      const field: Field = { key, value, isSuspect: isSuspect(members, key, output), isRead: false, isListed: false, probe: undefined };
+      this.fields.push(field);
       // A suspect is copied only when it is read, because the relations of an entity may form a cycle.
-      const get = () => {
-        field.probe ??= probeOf(field.value, memberOf(output, key));
-        field.isRead = true;
-        return field.probe?.copy ?? field.value;
-      };
-      // Some libraries change a clone of their input.
-      function set(this: object, value: unknown) {
-        Object.defineProperty(this, key, dataProperty(value));
-      }
-      Object.defineProperty(copy, key, field.isSuspect ? { get, set, enumerable: true, configurable: true } : dataProperty(get()));
-      return field;
-    });
-    this.copy = this.fields.some(({ isSuspect }) => isSuspect) ? watched(copy, this.fields) : copy;
+      if (field.isSuspect) this.suspects.set(key, field);
+      put(copy, key, field.isSuspect ? value : this.read(field));
+    }
+    this.copy = this.suspects.size > 0 ? new Proxy(copy, this) : copy;
+  }
+
+  get(copy: Members, key: string): unknown {
+    const field = this.suspects.get(key);
+    return field === undefined ? copy[key] : this.read(field);
+  }
+
+  defineProperty(copy: Members, key: string, descriptor: PropertyDescriptor): boolean {
+    this.suspects.delete(key);
+    return Reflect.defineProperty(copy, key, descriptor);
+  }
+
+  set(copy: Members, key: string, value: unknown): boolean {
+    return this.defineProperty(copy, key, dataProperty(value));
+  }
+
+  deleteProperty(copy: Members, key: string): boolean {
+    this.suspects.delete(key);
+    return Reflect.deleteProperty(copy, key);
+  }
+
+  has(copy: Members, key: string): boolean {
+    this.ask(key);
+    return key in copy;
+  }
+
+  getOwnPropertyDescriptor(copy: Members, key: string): PropertyDescriptor | undefined {
+    const field = this.ask(key);
+    if (field === undefined) return Reflect.getOwnPropertyDescriptor(copy, key);
+    // Some libraries change a clone of their input, which has these descriptors.
+    function set(this: object, value: unknown) {
+      Object.defineProperty(this, key, dataProperty(value));
+    }
+    return { get: () => this.read(field), set, enumerable: true, configurable: true };
+  }
+
+  ownKeys(copy: Members): (string | symbol)[] {
+    for (const field of this.fields) field.isListed = true;
+    return Reflect.ownKeys(copy);
   }
 
   /** @returns the input itself if nothing in it changes */
   changed(change: Change): unknown {
-    const { fields } = this;
-    const entries = fields.map((field) => {
-      const replacement = field.isSuspect ? change(field, fields) : undefined;
-      return [field.key, replacement ?? (field.probe === undefined ? field.value : field.probe.changed(change))] as const;
-    });
-    if (entries.every(([, value], at) => Object.is(value, fields[at]?.value))) return this.input;
-    const members = Object.fromEntries(entries.filter(([, value]) => value !== OMITTED));
-    return Array.isArray(this.copy) ? Object.assign([], members) : members;
+    const members = (Array.isArray(this.copy) ? [] : {}) as Members;
+    let isSame = true;
+    for (const field of this.fields) {
+      const replacement = field.isSuspect ? change(field, this.fields) : undefined;
+      const value = replacement ?? (field.probe === undefined ? field.value : field.probe.changed(change));
+      isSame &&= Object.is(value, field.value);
+      if (value !== OMITTED) put(members, field.key, value);
+    }
+    return isSame ? this.input : members;
   }
 
-  get listedSuspects(): readonly string[] {
-    return this.fields.flatMap(({ key, isSuspect, isListed, probe }) => [
-      ...(isSuspect && isListed ? [key] : []),
-      ...(probe?.listedSuspects ?? []),
-    ]);
+  listedSuspects(names = new Set<string>()): ReadonlySet<string> {
+    for (const { key, isSuspect, isListed, probe } of this.fields) {
+      if (isSuspect && isListed) names.add(key);
+      probe?.listedSuspects(names);
+    }
+    return names;
   }
-}
 
-/** A schema can also depend on a field without reading its value, by listing the keys or by asking for one of them. */
-function watched(copy: object, fields: readonly Field[]): object {
-  const byKey = new Map<PropertyKey, Field>(fields.map((field) => [field.key, field]));
-  const asked = (key: PropertyKey) => {
-    const field = byKey.get(key);
+  private read(field: Field): unknown {
+    field.probe ??= probeOf(field.value, memberOf(this.output, field.key));
+    field.isRead = true;
+    return field.probe?.copy ?? field.value;
+  }
+
+  private ask(key: string): Field | undefined {
+    const field = this.suspects.get(key);
     if (field?.isListed === false) field.isRead = true;
-    return key;
-  };
-  return new Proxy(copy, {
-    has: (_, key) => Reflect.has(copy, asked(key)),
-    getOwnPropertyDescriptor: (_, key) => Reflect.getOwnPropertyDescriptor(copy, asked(key)),
-    ownKeys: () => {
-      for (const field of fields) field.isListed = true;
-      return Reflect.ownKeys(copy);
-    },
-  });
+    return field;
+  }
 }
 
 function probeOf(input: unknown, output: unknown): Probe | undefined {
   const members = membersOf(input);
   return members !== undefined && hasSuspect(input, output) ? new Probe(input, members, output) : undefined;
+}
+
+/** What an instance shows of its private fields, through the getters of its classes. */
+function* shownBy(instance: object): Generator<unknown> {
+  for (let type = Reflect.getPrototypeOf(instance); type !== null && !isLiteral(type); type = Reflect.getPrototypeOf(type))
+    for (const descriptor of Object.values(Object.getOwnPropertyDescriptors(type)))
+      try {
+        const value: unknown = descriptor.get?.call(instance);
+        // Only what came from the input is of interest. A getter that makes a new instance each time would never end.
+        if (isLiteral(value) || Array.isArray(value)) yield value;
+      } catch {
+        // The getter does not apply to this instance.
+      }
 }
 
 /**
@@ -126,9 +178,11 @@ function readWhole(value: unknown, seen = new Set<unknown>()): boolean {
   if (seen.has(value) || types.isDate(value) || ArrayBuffer.isView(value)) return true;
   seen.add(value);
   const isCollection = types.isMap(value) || types.isSet(value);
+  const isPlain = isCollection || Array.isArray(value) || isLiteral(value);
   const members: unknown[] = isCollection ? [...value] : Object.values(value);
+  if (!isPlain) members.push(...shownBy(value));
   const areKnown = members.map((member) => readWhole(member, seen)).every(Boolean);
-  return areKnown && (isCollection || Array.isArray(value) || isLiteral(value));
+  return areKnown && isPlain;
 }
 
 type Later<T> = T | Promise<T>;
@@ -192,7 +246,7 @@ export function declaredPartOf(payload: unknown, output: unknown, schema: Standa
     probe.changed((...args) => (isRemoved(...args) ? OMITTED : undefined));
   return after(run(probe.copy), (probed) => {
     if (probed === INVALID) return payload;
-    const names = [...new Set(probe.listedSuspects)];
+    const names = [...probe.listedSuspects()];
     // Hidden state may hold an unread object, unless the output shows that this object was taken apart.
     if (!readWhole(probed)) return without(({ isRead }, siblings) => !isRead && siblings.some(({ isSuspect }) => !isSuspect));
     if (names.length === 0) return without(({ isRead }) => !isRead);

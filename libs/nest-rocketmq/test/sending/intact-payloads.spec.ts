@@ -123,6 +123,21 @@ describe('a typed topic', () => {
       expect(await sent(topic, payload)).toEqual(expected);
   });
 
+  it('sends the fields that an output keeps private, and shows only through its getters', async () => {
+    class Money {
+      readonly #fields: { amount: number; currency: string };
+      readonly amount: number;
+      constructor(fields: { amount: number; currency: string }) {
+        [this.#fields, this.amount] = [fields, fields.amount];
+      }
+      get label() {
+        return `${this.amount} ${this.#fields.currency}`;
+      }
+    }
+    const price = { amount: 5, currency: 'EUR' };
+    expect(await sent(typed(z.custom<typeof price>().transform((fields) => new Money(fields))), price)).toEqual(price);
+  });
+
   const free = z.object({ data: z.unknown() });
   it.each<[string, z.ZodType]>([
     ['a loose object', z.looseObject({})],
