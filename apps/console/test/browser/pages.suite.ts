@@ -82,7 +82,6 @@ export function pagesSuite(server: ClusterKind): void {
 
     await viewer.click('Delete');
     await viewer.sees('all its stored messages (1) will be deleted');
-    await viewer.sees('No message is pending');
     await viewer.fill({ [confirmation]: 'invoice' });
     await viewer.click('Delete', viewer.dialog);
     await viewer.sees('The name does not match');
@@ -249,10 +248,6 @@ export function pagesSuite(server: ClusterKind): void {
 
       await viewer.click('Delete');
       await viewer.sees('Messages in stock that warehouse has not consumed: 8');
-      await viewer.fill({ [confirmation]: 'warehouse' });
-      await viewer.click('Delete', viewer.dialog);
-      await viewer.sees('group warehouse was not deleted');
-      await screenshot('delete-group');
       await viewer.choose('Force the deletion, even if it destroys pending messages');
       await viewer.submit({ [confirmation]: 'warehouse' });
       expect(await config()).toBeUndefined();

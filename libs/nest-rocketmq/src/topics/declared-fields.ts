@@ -156,14 +156,13 @@ function probeOf(input: unknown, output: unknown): Probe | undefined {
   return members !== undefined && hasSuspect(input, output) ? new Probe(input, members, output) : undefined;
 }
 
-/** What an instance shows of its private fields, through the getters of its classes. */
-function* shownBy(instance: object): Generator<unknown> {
+/** Reads what an instance shows of its private fields through the getters of its classes. */
+function readGetters(instance: object): void {
   for (let type = Reflect.getPrototypeOf(instance); type !== null && !isLiteral(type); type = Reflect.getPrototypeOf(type))
     for (const descriptor of Object.values(Object.getOwnPropertyDescriptors(type)))
       try {
-        const value: unknown = descriptor.get?.call(instance);
-        // Only what came from the input is of interest. A getter that makes a new instance each time would never end.
-        if (isLiteral(value) || Array.isArray(value)) yield value;
+        // Not in depth, because a getter may make a new instance each time.
+        Object.values(Object(descriptor.get?.call(instance)) as object);
       } catch {
         // The getter does not apply to this instance.
       }
@@ -180,7 +179,7 @@ function readWhole(value: unknown, seen = new Set<unknown>()): boolean {
   const isCollection = types.isMap(value) || types.isSet(value);
   const isPlain = isCollection || Array.isArray(value) || isLiteral(value);
   const members: unknown[] = isCollection ? [...value] : Object.values(value);
-  if (!isPlain) members.push(...shownBy(value));
+  if (!isPlain) readGetters(value);
   const areKnown = members.map((member) => readWhole(member, seen)).every(Boolean);
   return areKnown && isPlain;
 }

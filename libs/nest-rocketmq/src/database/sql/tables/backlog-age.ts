@@ -24,9 +24,11 @@ export async function backlogAgeMs(connection: RocketMQConnection, groups: Itera
     try {
       // The offsets of a deleted group can remain, but its retry topic does not.
       if ((await admin.topics.route(retryTopic(group), { signal })) === undefined) continue;
+      const queues = await admin.groups.progress(group, undefined, { signal });
       // The time is that of the last finished message, or 0 if there is none.
-      for (const { offsets } of await admin.groups.progress(group, undefined, { signal }))
-        if (offsets.consumerOffset < offsets.brokerOffset) oldestMs = Math.min(oldestMs, Math.max(0, offsets.lastTimestamp));
+      oldestMs = queues
+        .filter(({ offsets }) => offsets.consumerOffset < offsets.brokerOffset)
+        .reduce((oldest, { offsets }) => Math.min(oldest, Math.max(0, offsets.lastTimestamp)), oldestMs);
     } catch (error) {
       if (!isOperationFailed(error)) throw error;
       // A missing permission, or Apache's proxy, would otherwise stop the purge for good.
