@@ -317,4 +317,40 @@ describe('the console', () => {
     await viewer.click('Export CSV');
     await viewer.page.getByRole('heading', { name: 'Log in' }).waitFor();
   });
+
+  it('counts the retries and dead letters of a group before it deletes them, and refuses without Force', async () => {
+    await (await failingGroup('doomed', 2)).shutdown();
+    await traffic.send('doomed', numbered('retry', 3));
+    let failures = 0;
+    const consumer = await traffic.consume('doomed', { doomed: '*' }, () => ((failures += 1), { retry: true, delayMs: 600_000 }));
+    await expectSoon(() => Promise.resolve(failures), 3);
+    await consumer.shutdown();
+    await viewer.open('groups/doomed');
+    await viewer.click('Delete');
+    for (const line of ['Waiting retries: 3', 'Pending dead letters: 2']) await viewer.sees(line);
+    await isRefused({ 'Type the name to confirm': 'doomed' }, 'group doomed was not deleted');
+    await viewer.screenshot('truth/delete-group');
+    await viewer.choose('Force the deletion, even if it destroys pending messages');
+    await viewer.submit();
+    expect((await traffic.admin.delayed.retries()).items.filter(({ topic }) => topic === '%RETRY%doomed')).toEqual([]);
+  });
+
+  it('counts the delayed messages of a topic before it deletes them, and does not promise them afterwards', async () => {
+    await traffic.createTopic('fleeting');
+    await traffic.send('fleeting', numbered('fleeting', 3), { delayMs: 600_000 });
+    await viewer.open('topics/fleeting');
+    await inChineseOnPhone(async () => {
+      await viewer.click('删除');
+      await viewer.sees('延时消息：3');
+      await viewer.screenshot('truth/delete-topic-zh');
+      await cancel('取消');
+    });
+    await viewer.click('Delete');
+    await viewer.choose('Force the deletion, even if it destroys pending messages');
+    await viewer.submit({ 'Type the name to confirm': 'fleeting' });
+    await traffic.createTopic('fleeting');
+    await viewer.open('messages?find=fleeting-0');
+    await viewer.sees('Discarded with its topic');
+    expect((await traffic.admin.delayed.list({ topic: 'fleeting' })).items).toEqual([]);
+  });
 });

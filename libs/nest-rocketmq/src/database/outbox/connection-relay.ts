@@ -1,9 +1,15 @@
+import { parseSwitch } from 'rocketmq-core/internal/client';
 import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
 import { clientLogger } from '../../telemetry/core-logger.js';
 import { ConnectionTransport } from './connection-transport.js';
 import type { Destinations } from './destinations.js';
 import { OutboxRelay, type RelayOptions, type RelayParts } from './relay-loop.js';
 import type { BatchStore } from './relay-store.js';
+
+/** Call it when the providers are created. `addRelay` runs in a start hook, which an application without `app.init()` never reaches. */
+export function expectRelay(connection: RocketMQConnection, option?: unknown): void {
+  if (parseSwitch(option) !== false) connection.stores.hasRelay = true;
+}
 
 /** Adds a relay that sends through the connection, and starts and stops with it. */
 export function addRelay(
@@ -13,7 +19,6 @@ export function addRelay(
   options: (RelayOptions & Pick<RelayParts, 'beforeStop'>) | false = {},
 ): void {
   if (options === false) return;
-  connection.stores.hasRelay = true;
   const progress = { sent: 0, waiting: async () => (await connection.stores.backlog())?.waiting ?? 0 };
   const transport = new ConnectionTransport(connection, progress);
   const send: RelayParts['send'] = (message, shardingKey, messageId) =>

@@ -2,7 +2,7 @@ import { ConfigurableModuleBuilder, Module, type OnModuleInit } from '@nestjs/co
 import { parseSwitch } from 'rocketmq-core/internal/client';
 import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
 import { connectionToken, DEFAULT_CONNECTION, EMBEDDED_TOKEN } from '../../rocketmq.tokens.js';
-import { addRelay } from './connection-relay.js';
+import { addRelay, expectRelay } from './connection-relay.js';
 import { Destinations, type EmbeddedCluster } from './destinations.js';
 import type { OutboxStore } from './outbox-store.js';
 import type { RelayOptions } from './relay-loop.js';
@@ -33,7 +33,9 @@ class OutboxRelayLifecycle implements OnModuleInit {
     private readonly connection: RocketMQConnection,
     private readonly options: RocketMQOutboxModuleOptions,
     readonly destinations: Destinations,
-  ) {}
+  ) {
+    expectRelay(connection, options.relay);
+  }
 
   onModuleInit(): void {
     const { connection, destinations } = this;
