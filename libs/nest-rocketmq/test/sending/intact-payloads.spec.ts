@@ -212,7 +212,7 @@ describe('a value that JSON would lose', () => {
     const log = jest.spyOn(Logger.prototype, 'error');
     const client = new RocketMQClient({ connection });
     await expect(lastValueFrom(client.emit('users', payload)).finally(() => client.close())).rejects.toThrow(text);
-    await expect(answering(z.unknown(), payload)).rejects.toThrow('Internal server error');
+    await expect(answering(z.unknown(), payload)).rejects.toThrow('its reply could not be sent');
     expect(JSON.stringify(log.mock.calls)).toContain(text);
   });
 
