@@ -179,7 +179,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The group {{ $labels.consumer_group }} is running, but has stopped reading the topic {{ $labels.topic }}.
-          action: Start the consumer of this topic again. If it was removed on purpose, the alert ends by itself.
+          action: Start the consumer of this topic again. If it was removed on purpose, remove the subscription with "rocketmq group unsubscribe".
           runbook_url: docs/alerts.md#a-group-has-stopped-reading-a-topic
       - alert: RocketMQDeadLetters
         # The series is created by the first dead letter, so `increase` alone would miss that one.
@@ -198,7 +198,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Expired files are kept, because the group {{ $labels.consumer_group }} has not consumed their messages of the topic {{ $labels.topic }}.
-          action: Start the group's consumers before the disk is nearly full, or delete the group if it is no longer used.
+          action: Start the group's consumers before the disk is nearly full, or remove the subscription with "rocketmq group unsubscribe".
           runbook_url: docs/alerts.md#a-backlog-keeps-expired-files
       - alert: RocketMQBacklogDeleted
         # The first loss creates the series.
@@ -209,9 +209,16 @@ groups:
           )
         labels: { severity: critical }
         annotations:
-          summary: Messages of the topic {{ $labels.topic }} were deleted before the group {{ $labels.consumer_group }} had consumed them.
-          action: Enlarge the volume and start the group's consumers, or delete the group if it is no longer used.
+          summary: Messages of the topic {{ $labels.topic }} were deleted while they were still waiting for the group {{ $labels.consumer_group }} or for an operator.
+          action: Enlarge the volume, and follow the remedy that "rocketmq problems" names.
           runbook_url: docs/alerts.md#a-backlog-keeps-expired-files
+      - alert: RocketMQPendingMessagesLarge
+        expr: max by (job, topic) (rocketmq_large_pending_bytes) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: The pending messages of the topic {{ $labels.topic }} take much of the disk, and the oldest ones will be deleted if they keep growing.
+          action: Resend or dismiss the dead letters, resume the checks of abandoned transactions, or enlarge the volume.
+          runbook_url: docs/alerts.md#pending-messages-take-much-of-the-disk
       - alert: RocketMQTransactionUndecided
         # The broker counts only those that have been undecided for ten minutes.
         expr: sum by (job, topic, producer_group) (rocketmq_undecided_transactions) > 0

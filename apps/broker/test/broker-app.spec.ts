@@ -158,6 +158,8 @@ describe('rocketmq-broker', () => {
       ['rocketmq_abandoned_transactions_total', apacheMetrics.get('rocketmq_rollback_messages_total')],
       ['rocketmq_kept_backlog_messages', { type: 'gauge', labels: ['cluster', 'node_id', 'node_type'] }],
       ['rocketmq_expired_backlog_messages', { type: 'gauge', labels: ['cluster', 'node_id', 'node_type'] }],
+      ['rocketmq_expired_unsubscribed_messages', { type: 'gauge', labels: ['cluster', 'node_id', 'node_type'] }],
+      ['rocketmq_large_pending_bytes', { type: 'gauge', labels: ['cluster', 'node_id', 'node_type'] }],
       ['rocketmq_undecided_transactions', { type: 'gauge', labels: ['cluster', 'node_id', 'node_type'] }],
       ['rocketmq_thread_pauses_total', ofThread],
       ['rocketmq_thread_pause_seconds_total', ofThread],

@@ -73,6 +73,8 @@ const onlyHere: Readonly<Record<string, string>> = {
   POP_LITE_MESSAGE: 'Sub: Group consumerGroup, Topic topic',
   QUERY_ASSIGNMENT: 'Sub: names in the body',
   RESET_CONSUMER_CLIENT_OFFSET: 'Update: Group group, Topic topic',
+  LIST_SUBSCRIPTIONS: 'Get: Group consumerGroup',
+  REMOVE_SUBSCRIPTION: 'Update: Group consumerGroup, Topic topic',
   TRACK_CALL: 'Sub: Group consumerGroup, Topic topic',
   SEND_BATCH_MESSAGE: 'Pub: Topic topic',
   SEND_REPLY_MESSAGE: 'Pub: Topic topic',

@@ -28,6 +28,8 @@ function busyBroker(replication: Partial<MetricsSource['replication']>): Metrics
     transactions: { ...counts, ends: { commit: byTopic, rollback: byTopic, abandoned: byTopic } },
     keptBacklogs: [{ topic: 'T', group: 'G', count: 1 }],
     expiredBacklogs: [{ topic: 'T', group: 'G', count: 1 }],
+    unsubscribedTopics: [{ topic: 'T', group: '', count: 1 }],
+    largeHolders: [{ topic: '%DLQ%G', group: 'G', count: 1, size: 1 }],
     undecidedTransactions: [{ topic: 'T', group: 'G', count: 1, sinceMs: 0 }],
     clock: { now: () => 1 },
     logStartMs: 1,

@@ -166,13 +166,15 @@ export class TransactionFixture {
     return outcome;
   }
 
-  /** Connects a producer that records the checks it receives. */
-  connect(group = 'P'): Peer {
+  /** Connects a producer that records the checks it receives. @param how its answer to each of them; default none */
+  connect(group = 'P', how?: 'unknown'): Peer {
     this.peers += 1;
     const oneway = (_: unknown, header: Readonly<Record<string, unknown>>, options: { body: Buffer }) => {
       const { tranStateTableOffset: queueOffset, commitLogOffset: physicalOffset, transactionId } = header;
       const message = decodeRecord(options.body);
-      this.questions.push({ queueOffset, physicalOffset, transactionId, message } as Question);
+      const question = { queueOffset, physicalOffset, transactionId, message } as Question;
+      this.questions.push(question);
+      if (how !== undefined) this.clock.after(0, () => void this.answer(question, how));
       return true;
     };
     const peer = { id: this.peers, closed: false, oneway } as Partial<Peer> as Peer;

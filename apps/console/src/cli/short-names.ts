@@ -20,6 +20,8 @@ export const shortNames: readonly ShortName[] = [
   { name: 'group list', command: 'consumerProgress' },
   { name: 'group info', command: 'consumerProgress', operands: ['groupName'] },
   { name: 'group reset', command: 'resetOffsetByTime', operands: ['group', 'topic', 'timestamp'] },
+  { name: 'group subscriptions', command: 'listSubscriptions' },
+  { name: 'group unsubscribe', command: 'removeSubscription', operands: ['groupName', 'topicName'] },
   { name: 'group delete', command: 'deleteSubGroup', operands: ['groupName'] },
   { name: 'send', command: 'sendMessage', operands: ['topic', 'body'] },
   { name: 'tail', command: 'tail', operands: ['topic'] },

@@ -17,7 +17,10 @@ let backupMs: number;
 let whileKept: { warnings: string[]; problems: unknown };
 const files = new MemoryFileSystem();
 const warnings: string[] = [];
-const logger = { log: (level: string, text: string) => void (level === 'warn' && /retention|are kept/.test(text) && warnings.push(text)) };
+const logger = {
+  log: (level: string, text: string) =>
+    void (level === 'warn' && /retention|are kept/.test(text) && !text.includes('traffic') && warnings.push(text)),
+};
 
 async function startBroker(settings: object): Promise<void> {
   const sizes = { mappedFileSizeCommitLog: SEGMENT_SIZE, maxMessageSize: SEGMENT_SIZE / 2, maxHashSlotNum: 100, maxIndexNum: 1000 };
@@ -37,7 +40,7 @@ async function consume(group: string, count: number, options: Partial<PushConsum
 }
 
 async function sendOrders(count: number): Promise<void> {
-  for (let sent = 0; sent < count; sent += 1) await producer.send({ topic: 'orders', body: 'order' });
+  for (let sent = 0; sent < count; sent += 1) await producer.send({ topic: 'orders', body: 'order'.padEnd(4000) });
 }
 
 /** Two groups stop after 2 of 8 orders, and `billing` consumes them all. Retention keeps their file until the disk is nearly full. */
@@ -73,14 +76,16 @@ afterAll(async () => {
 
 describe('messages that retention keeps', () => {
   it('are logged and listed with their group and the remedy', () => {
-    const text = expect.stringMatching(/6 messages of the topic orders .* start its consumers .* or delete the group/) as unknown;
+    const text = expect.stringMatching(/6 messages of the topic orders .* start its consumers .*rocketmq group unsubscribe by-/) as unknown;
     expect(whileKept).toEqual({ warnings: [text, text], problems: [{ kind: 'kept-backlog', group: 'by-queue', text }] });
   });
 });
 
 describe('messages that retention has deleted', () => {
   const problems = async (flags = '') =>
-    (await jsonRows(`problems${flags}`, { env })).sort((a, b) => String(a.group).localeCompare(String(b.group)));
+    (await jsonRows(`problems${flags}`, { env }))
+      .filter(({ kind }) => kind !== 'unsubscribed-topic')
+      .sort((a, b) => String(a.group).localeCompare(String(b.group)));
   const problemOf = (group: string) => ({
     kind: 'expired-backlog',
     group,
@@ -91,6 +96,11 @@ describe('messages that retention has deleted', () => {
     const line = (group: string) =>
       expect.stringContaining(`deleted 6 messages of the topic orders that the group ${group} had`) as unknown;
     expect(warnings.toSorted()).toEqual([line('by-message'), line('by-queue')]);
+  });
+
+  it('are listed if no group subscribes to their topic', async () => {
+    const text = expect.stringMatching(/deleted \d messages? of the topic traffic on .*, to which no group subscribed/) as unknown;
+    expect(await jsonRows('problems', { env })).toContainEqual({ kind: 'unsubscribed-topic', text });
   });
 
   it('are listed as problems, also after their groups have resumed', async () => {
@@ -121,5 +131,16 @@ describe('messages that retention has deleted', () => {
       await offsets.reset('billing', 'orders', { to });
     }
     expect(warnings).toEqual([]);
+  });
+});
+
+describe('a subscription', () => {
+  it('is listed with its lag until it is removed', async () => {
+    await sendOrders(2);
+    const row = { group: 'billing', topic: 'orders', state: 'stopped', lag: 2 };
+    expect(await jsonRows('group subscriptions -g billing', { env })).toMatchObject([row]);
+    expect(await jsonRows('group unsubscribe billing orders', { env })).toMatchObject([{ removed: 'orders', lag: 2 }]);
+    expect(await jsonRows('group unsubscribe billing orders', { env })).toMatchObject([{ notFound: 'orders' }]);
+    expect(await jsonRows('group subscriptions', { env })).toMatchObject([{ group: 'by-message' }]);
   });
 });

@@ -31,6 +31,7 @@ const TEXTS: ReadonlyMap<number, Text> = new Map<number, Text>([
   [RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, 'a group was created or changed'],
   [RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, 'groups were created or changed'],
   [RequestCode.DELETE_SUBSCRIPTIONGROUP, 'a group was deleted'],
+  [RequestCode.REMOVE_SUBSCRIPTION, 'a subscription was removed'],
   [RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN, ({ header }) => header.readable !== undefined && "a group's read permission was changed"],
   [RequestCode.SET_MESSAGE_REQUEST_MODE, 'a consume mode was changed'],
   // Consumers commit with the same request, for which the handler names no subject.

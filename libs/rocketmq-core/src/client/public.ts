@@ -51,6 +51,7 @@ export type { WaitingOptions } from './admin/waiting-scan.js';
 export type { ClientAdmin, ConsumerChoice } from './admin/consumers.js';
 export type { FigureAdmin } from './admin/figures.js';
 export type { GroupAdmin, GroupProgress } from './admin/groups.js';
+export type { StoredSubscription, SubscriptionAdmin } from './admin/subscriptions.js';
 export type { ResetDirection, ResetOptions } from './admin/reset-plan.js';
 export type { MessageTrace, TraceAdmin, TraceQuery } from './admin/message-traces.js';
 export type { ResultNotice, WithNotices } from './admin/notices.js';

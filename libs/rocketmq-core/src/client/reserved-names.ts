@@ -1,7 +1,7 @@
 // Names under which clients keep data in messages and on name servers.
 import type { MessageQueue } from '../protocol/index.js';
 
-export { DEAD_LETTER_REASON, progressGroupOf, TOOLS_GROUP } from '../protocol/index.js';
+export { DEAD_LETTER_REASON, progressGroupOf, REDRIVEN_FROM, TOOLS_GROUP } from '../protocol/index.js';
 
 /**
  * Property of a dead letter that was consumed and failed again: the topic that the message was first sent to. RETRY_TOPIC then names the dead-letter
@@ -21,6 +21,3 @@ export const DOUBLING_NAMESPACE = 'NEST_QUEUE_DOUBLING';
 
 /** As Java: MixAll.CLIENT_INNER_PRODUCER_GROUP. */
 export const INNER_PRODUCER_GROUP = 'CLIENT_INNER_PRODUCER';
-
-/** Property of a resent message: the position of the dead letter. Copies that were made twice can be recognised by it. */
-export const REDRIVEN_FROM = 'redrivenFrom';

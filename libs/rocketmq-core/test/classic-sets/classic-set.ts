@@ -48,9 +48,10 @@ class SettableClock extends SystemClock {
 /** The real disk, with a used share that tests set. */
 class FillableFileSystem extends NodeFileSystem {
   usedShare = 0;
+  total = 1e9;
 
   override spaceSync(): { total: number; free: number } {
-    return { total: 1e9, free: 1e9 * (1 - this.usedShare) };
+    return { total: this.total, free: this.total * (1 - this.usedShare) };
   }
 }
 

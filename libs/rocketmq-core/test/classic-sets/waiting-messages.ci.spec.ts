@@ -1,7 +1,14 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BrokerConfig } from '../../src/broker/index.js';
-import type { ClientInstance, DeadLetter, Producer, PushConsumerOptions, ReceivedMessage } from '../../src/client/index.js';
+import {
+  bySql,
+  type ClientInstance,
+  type DeadLetter,
+  type Producer,
+  type PushConsumerOptions,
+  type ReceivedMessage,
+} from '../../src/client/index.js';
 import * as protocol from '../../src/protocol/index.js';
 import { PLAIN_POP, poppedIn } from '../../testing/popped.js';
 import { ClassicSet, settled, type Member } from './classic-set.js';
@@ -37,7 +44,7 @@ async function start(config: Partial<BrokerConfig> = {}): Promise<void> {
 
 async function connect(): Promise<void> {
   client = await set.client();
-  producer = client.producer({ group: 'shop' });
+  producer = client.producer({ group: 'shop', compressMsgBodyOverHowmuch: 65_536 });
   await producer.start();
 }
 
@@ -66,9 +73,14 @@ const deletesBefore = (offset: number, member = master) =>
 /** Lets every record that is stored now expire. */
 const expireAll = async () => deletesBefore(await fill());
 
-async function backlogs(key: 'keptBacklogs' | 'expiredBacklogs', member = master): Promise<unknown> {
+async function backlogs(
+  key: 'keptBacklogs' | 'expiredBacklogs' | 'unsubscribedTopics' | 'largeHolders',
+  member = master,
+): Promise<unknown> {
   return JSON.parse((await client.admin().cluster.runtimeInfo(member.broker.address)).get(key) ?? '[]');
 }
+
+const subscriptions = async () => (await client.admin().subscriptions.list()).items.map((one) => `${one.group} ${one.topic} ${one.state}`);
 
 async function listen(group: string, topic: string, options: Partial<PushConsumerOptions> = {}) {
   const bodies: string[] = [];
@@ -91,10 +103,10 @@ async function sendOrders(bodies: readonly string[]): Promise<void> {
 describe('the backlog of a stopped group', () => {
   const backlog = { group: 'billing', topic: 'orders', count: 3 };
 
-  async function stopWithBacklog(options: Partial<PushConsumerOptions> = {}): Promise<number> {
+  async function stopWithBacklog(options: Partial<PushConsumerOptions> = {}, size = 0): Promise<number> {
     await sendOrders(['0']);
     await consume('billing', 'orders', ['0'], options);
-    await sendOrders(range(3, 1));
+    await sendOrders(range(3, 1).map((body) => body.padEnd(size)));
     return fill();
   }
 
@@ -117,9 +129,48 @@ describe('the backlog of a stopped group', () => {
     await settled(async () => expect([await backlogs('keptBacklogs'), await backlogs('expiredBacklogs')]).toEqual([[], []]));
   });
 
-  it('gives way only when the disk is nearly full, which is reported after a restart too', async () => {
+  it.each(modes)(
+    'becomes dead letters on a nearly full disk if it is small, and is then resent to a group that reads by %s',
+    async (loadBalancing) => {
+      await start();
+      const slave = await set.addSlave(master);
+      const end = await stopWithBacklog({ loadBalancing });
+      await hasCopiedOffset(slave);
+      set.files.usedShare = 0.86;
+      for (const member of [master, slave]) await deletesBefore(end, member);
+      const reason = protocol.DefaultReason.DISK_FULL;
+      expect(await letters()).toMatchObject(range(3).map(() => ({ reason, originTopic: 'orders', state: 'pending' })));
+      expect([await backlogs('expiredBacklogs'), await backlogs('expiredBacklogs', slave)]).toEqual([[], []]);
+      const { consumer, receives } = await listen('billing', 'orders', { loadBalancing });
+      await client.deadLetters().redrive('billing');
+      await receives(range(3, 1));
+      await consumer.shutdown();
+    },
+  );
+
+  it.each([
+    ['tag', 'rare'],
+    ['SQL', bySql("TAGS = 'rare'")],
+  ])('consists of the messages that its filter by %s admits', async (_, expression) => {
+    await start({ enablePropertyFilter: true });
+    await sendOrders(['filtered']);
+    const reader = client.litePullConsumer({ group: 'billing', autoCommit: false });
+    await reader.subscribe('orders', expression);
+    await reader.start();
+    await settled(async () => expect(await subscriptions()).toEqual(['billing orders active']));
+    await expireAll();
+    await reader.shutdown();
+    for (const tags of ['common', 'rare', 'common']) await producer.send({ topic: 'orders', tags, body: tags });
+    const end = await fill();
+    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([{ ...backlog, count: 1 }]));
+    set.files.usedShare = 0.86;
+    await deletesBefore(end);
+    expect([bodiesOf(await letters()), await backlogs('expiredBacklogs')]).toEqual([['rare'], []]);
+  });
+
+  it('is deleted on a nearly full disk if it is large, which is reported after a restart too', async () => {
     await start();
-    const end = await stopWithBacklog();
+    const end = await stopWithBacklog({}, 10_000);
     set.files.usedShare = 0.84;
     await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([backlog]));
     set.files.usedShare = 0.86;
@@ -148,29 +199,44 @@ describe('the backlog of a stopped group', () => {
     expect(await backlogs('expiredBacklogs')).toEqual([]);
   });
 
-  it('keeps nothing on master or slave in a topic that the running group has dropped', async () => {
+  it('stays on master and slave in a topic that the running group has dropped, until the subscription is removed', async () => {
     await start();
     const slave = await set.addSlave(master);
     const end = await stopWithBacklog();
     await hasCopiedOffset(slave);
-    const { consumer } = await listen('billing', 'Traffic');
-    await deletesBefore(end);
-    await consumer.shutdown();
-    await slave.runAs('SLAVE');
-    await deletesBefore(end, slave);
+    await listen('billing', 'Traffic');
+    await settled(async () => expect(await subscriptions()).toEqual(['billing orders dropped', 'billing Traffic active']));
+    for (const member of [master, slave])
+      await expireUntil(member, async () => expect(await backlogs('keptBacklogs', member)).toEqual([backlog]));
+    const admin = client.admin();
+    await expect(admin.subscriptions.remove('billing', 'Traffic')).rejects.toThrow('stop it first');
+    expect([await admin.subscriptions.remove('billing', 'orders'), await admin.subscriptions.remove('billing', 'orders')]).toEqual([
+      3,
+      undefined,
+    ]);
+    for (const member of [master, slave]) await deletesBefore(end, member);
+    expect(await backlogs('expiredBacklogs')).toEqual([]);
   });
 
-  it('stays while only the readers of its other topics have started', async () => {
-    await start({ fileReservedTime: 1 });
-    await stopWithBacklog();
-    set.clock.aheadMs = 2 * HOUR_MS;
-    await master.runAs('ASYNC_MASTER');
-    await connect();
-    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([backlog]));
-    const { consumer } = await listen('billing', 'Traffic');
-    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([]));
+  it('begins with a heartbeat that precedes the topic, and outlasts a change of the settings and a promotion', async () => {
+    await start();
+    const slave = await set.addSlave(master);
+    const { consumer } = await listen('billing', 'refunds');
+    await settled(async () => expect(await subscriptions()).toEqual(['billing refunds active']));
     await consumer.shutdown();
-    await consume('billing', 'orders', range(3, 1));
+    await client.admin().groups.put({ groupName: 'billing', retryMaxTimes: 3 }, 'all');
+    await settled(async () =>
+      expect(await client.admin().groups.config('billing', slave.broker.address)).toMatchObject({ retryMaxTimes: 3 }),
+    );
+    await producer.send({ topic: 'refunds', body: 'refund' });
+    await fill();
+    const kept = [{ group: 'billing', topic: 'refunds', count: 1 }];
+    await expireUntil(slave, async () => expect(await backlogs('keptBacklogs', slave)).toEqual(kept));
+    await master.stop();
+    master = await slave.runAs('ASYNC_MASTER', { brokerId: 0 });
+    await connect();
+    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual(kept));
+    await consume('billing', 'refunds', ['refund']);
   });
 
   it('includes a dead letter that was resent to it', async () => {
@@ -181,6 +247,20 @@ describe('the backlog of a stopped group', () => {
     const kept = [{ group: 'billing', topic: protocol.retryTopic('billing'), count: 1 }];
     await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual(kept));
     await consume('billing', 'orders', ['0']);
+  });
+});
+
+describe('a topic without a subscription', () => {
+  it('expires with a line in the log, and is listed for three days', async () => {
+    await start();
+    for (let round = 0; round < 2; round += 1) {
+      await sendOrders(range(2));
+      await expireAll();
+    }
+    expect(await backlogs('unsubscribedTopics')).toContainEqual(expect.objectContaining({ topic: 'orders', count: 4 }));
+    expect(logged(master, 'retention has deleted 2 messages of the topic orders')).toHaveLength(2);
+    set.clock.aheadMs = 73 * HOUR_MS;
+    expect([await backlogs('unsubscribedTopics'), await backlogs('expiredBacklogs')]).toEqual([[], []]);
   });
 });
 
@@ -361,6 +441,43 @@ describe('pending dead letters', () => {
     set.files.usedShare = 0.98;
     await deletesBefore(end);
     expect(await pendingBodies()).toEqual(['0']);
+  });
+
+  it('are dismissed, resent and deleted while the disk refuses sends', async () => {
+    await start({ fileReservedTime: 72 });
+    await failOrders(range(2));
+    set.files.usedShare = 0.92;
+    await expireUntil(master, async () => expect((await master.caller.send('orders', 'new')).code).not.toBe(0));
+    expect(await client.deadLetters().redrive('billing', withBody('0'))).toMatchObject({ redriven: 1 });
+    set.files.usedShare = 0.99;
+    await expireUntil(master, async () =>
+      expect((await client.admin().cluster.runtimeInfo(master.broker.address)).get('messageRefusal')).toContain('99.0'),
+    );
+    await client.deadLetters().dismiss('billing', withBody('1'));
+    expect((await letters()).map(({ state }) => state)).toEqual(['resent', 'dismissed']);
+    await client.admin().groups.delete('billing', { deleteTopics: true, force: true });
+  });
+
+  it('of the largest holder are named early, and only their oldest give way to the senders', async () => {
+    await start();
+    set.files.total = 10_000_000;
+    set.files.usedShare = 0.8;
+    expect((await master.caller.send(protocol.dlqTopic('shipping'), 'small')).code).toBe(0);
+    for (const body of range(40)) await sendLetter(body.padEnd(20_000));
+    await fill();
+    await expireUntil(master, async () => expect(await backlogs('largeHolders')).toMatchObject([{ group: 'billing', count: 40 }]));
+    expect(firstOffset(master)).toBe(0);
+    set.files.usedShare = 0.86;
+    await deletesBefore(65_536);
+    set.files.usedShare = 0;
+    await settled(async () => {
+      const [{ count = 0 } = {}] = (await backlogs('expiredBacklogs')) as { count?: number }[];
+      expect([count > 0, count < 40, await pendingBodies()]).toEqual([true, true, range(40 - count, count)]);
+    });
+    expect(await backlogs('expiredBacklogs')).toMatchObject([{ kind: 'pending', group: 'billing', topic: LETTERS }]);
+    expect(await client.deadLetters().list(['shipping'])).toMatchObject([{ pending: 1 }]);
+    await settled(() => client.deadLetters().dismiss('billing'));
+    await settled(async () => expect(await backlogs('largeHolders')).toEqual([]));
   });
 
   it('reach a stopped listener whose backlog the disk had no room for', async () => {

@@ -131,6 +131,10 @@ const cases: Readonly<Record<string, Cases>> = {
     fires: [{ [expired]: '4x27 5x2' }, { [expired]: '_x28 1x2' }],
     silent: [{ [expired]: '4x30' }, { [expired]: '4x19 stale 4x9' }, { rocketmq_expired_backlog_messages: '_x28 0x2' }],
   },
+  RocketMQPendingMessagesLarge: {
+    fires: [{ 'rocketmq_large_pending_bytes{topic="%DLQ%billing"}': '_x28 20x2' }],
+    silent: [{ 'rocketmq_large_pending_bytes{topic="%DLQ%billing"}': '20x19 stale' }, { rocketmq_large_pending_bytes: '0x30' }],
+  },
   RocketMQTransactionUndecided: {
     fires: [{ [undecided]: '_x28 1x2' }],
     // Transactions that a check has decided, and the sample of a broker without any.

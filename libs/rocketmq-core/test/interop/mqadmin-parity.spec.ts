@@ -121,6 +121,8 @@ function normalised(printed: string, { cluster, client }: Side): string[] {
     .map((line) => line.trim().replaceAll(/\s+/g, ' '))
     // Where to read more, in the words of the server or of the client.
     .filter((line) => line !== '' && !/ WARN |^log4j|^SLF4J|\/docs\/faq\//.test(line))
+    // Only our broker stores the subscriptions of a group.
+    .filter((line) => !line.startsWith('subscriptionDataSet '))
     // Our broker answers 0 for a retry queue that is empty, so that the group may have committed it; Apache's knows no offset there.
     .filter((line) => !/^%RETRY%\S+ broker-a 0 0 0 0 0 N\/A$/.test(line))
     // For the same reason a client has an offset of every empty queue at once on ours, on Apache's only when its first pull has come back.

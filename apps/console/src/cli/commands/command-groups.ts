@@ -5,6 +5,7 @@ import { clientCommands } from './clients.js';
 import { clusterCommands } from './cluster.js';
 import { deadLetterCommands } from './dead-letters.js';
 import { groupCommands } from './groups.js';
+import { subscriptionCommands } from './subscriptions.js';
 import { queryCommands } from './message-queries.js';
 import { scanCommands } from './message-scans.js';
 import { metadataCommands } from './metadata.js';
@@ -21,7 +22,7 @@ import { topicCommands } from './topics.js';
 export const commandGroups: Readonly<Record<string, readonly CommandDefinition[]>> = {
   Cluster: [...clusterCommands, ...scalingCommands],
   Topics: [...topicCommands, ...topicChangeCommands],
-  'Consumer groups': [...groupCommands, ...offsetCommands],
+  'Consumer groups': [...groupCommands, ...subscriptionCommands, ...offsetCommands],
   Clients: clientCommands,
   Messages: [sendMessage, tail, story, ...queryCommands, ...scanCommands],
   'Dead letters': deadLetterCommands,

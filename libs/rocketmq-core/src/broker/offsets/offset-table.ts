@@ -266,8 +266,9 @@ export class OffsetTable {
     return this.removeWhere((pair) => pair.topic === topic);
   }
 
-  removeGroup(group: string): void {
-    this.removeWhere((pair) => pair.group === group);
+  /** @param topic default: all topics */
+  removeGroup(group: string, topic?: string): void {
+    this.removeWhere((pair) => pair.group === group && (topic ?? pair.topic) === pair.topic);
   }
 
   restore(snapshot: OffsetSnapshot): void {

@@ -6,6 +6,7 @@ import type { RequestParts } from './serve.js';
 
 export interface EndTransactionOptions extends TransactionEndsOptions {
   readonly checkTopic: RequestParts['checkTopic'];
+  readonly transactions: TransactionEndsOptions['transactions'] & Pick<RequestParts['transactions'], 'noteAnswer'>;
 }
 
 const NO_EXT: ReadonlyMap<string, string> = new Map();
@@ -18,6 +19,7 @@ export function endTransaction(options: EndTransactionOptions): Handler<typeof E
     const { header, peer, frame } = request;
     const verdict = transactionType(need(header, 'commitOrRollback'));
     const { producerGroup: group, tranStateTableOffset: queueOffset, fromTransactionCheck: isChecked = false } = header;
+    if (group !== undefined && queueOffset !== undefined) options.transactions.noteAnswer(group, queueOffset);
     if (verdict !== 'commit' && verdict !== 'rollback') {
       // As Java: the transaction stays as it is, and the broker asks the producer again.
       logger.log('debug', 'failed to end a transaction, so it remains open', { peer: peer.address, group, remark: frame.remark });

@@ -1,14 +1,20 @@
 import { messageOf } from '../../base/index.js';
+import { isRetryTopic } from '../../protocol/index.js';
 import { type Clock, type FileSystem, forEachInSlices, JsonFile, type Logger } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { OffsetTable } from '../offsets/offset-table.js';
 import { keyOf } from '../offsets/queue-position.js';
 import { TableSaver } from '../tables/table-saver.js';
-import { type Backlog, type BacklogParts, isUnread } from './backlog-scan.js';
+import type { Backlog, BacklogParts } from './backlog-scan.js';
 
-/** A backlog that retention has deleted. */
-export interface ExpiredBacklog extends Backlog {
-  /** When the last of its messages was deleted, ms since the epoch. */
+/** Messages that retention deletes although nobody has consumed them. */
+export interface Loss extends Backlog {
+  /** Missing for the backlog of a group. `pending`: dead letters or abandoned transactions. `unsubscribed`: no group subscribes to the topic. */
+  readonly kind?: 'pending' | 'unsubscribed' | undefined;
+}
+
+export interface ExpiredBacklog extends Loss {
+  /** When the last of its messages was deleted, ms since the epoch. For a topic without a subscription, it is the time of the first. */
   readonly atMs: number;
 }
 
@@ -18,7 +24,7 @@ interface Content {
   readonly backlogs: readonly ExpiredBacklog[];
 }
 
-export interface ExpiredBacklogsOptions extends Pick<BacklogParts, 'topics' | 'groups' | 'consumers'> {
+export interface ExpiredBacklogsOptions extends Pick<BacklogParts, 'topics' | 'groups'> {
   readonly config: { readonly keepUnconsumedMessages: boolean };
   readonly store: Pick<MessageStore, 'minQueueOffset'>;
   readonly offsets: Pick<OffsetTable, 'ofTopic'>;
@@ -42,7 +48,15 @@ export const largest = <T extends Backlog>(backlogs: readonly T[]): T[] =>
 
 export const messagesOf = ({ count, topic }: Backlog): string => `${count} ${count === 1 ? 'message' : 'messages'} of the topic ${topic}`;
 
-/** Reports the backlogs that retention deletes. The lag of their groups falls as if the messages had been consumed. */
+/** The remedy for a backlog that nobody wants. */
+export const orGiveUp = ({ group, topic }: Backlog): string =>
+  isRetryTopic(topic)
+    ? 'or delete the group if it is no longer used'
+    : `or run "rocketmq group unsubscribe ${group} ${topic}" if the group no longer needs the topic`;
+
+const keyOfLoss = ({ kind, topic, group }: Loss) => `${kind ?? ''} ${keyOf(topic, group)}`;
+
+/** Reports what retention deletes before it was consumed. The lag of a group falls as if its messages had been consumed. */
 export class ExpiredBacklogs {
   private readonly backlogs = new Map<string, ExpiredBacklog>();
   private physicalEnd = 0;
@@ -61,7 +75,7 @@ export class ExpiredBacklogs {
     try {
       const { physicalEnd = 0, backlogs = [] } = this.file.load() ?? {};
       this.physicalEnd = physicalEnd;
-      for (const backlog of backlogs) this.backlogs.set(keyOf(backlog.topic, backlog.group), backlog);
+      for (const backlog of backlogs) this.backlogs.set(keyOfLoss(backlog), backlog);
     } catch (error) {
       this.options.logger.log('warn', `failed to read ${NAME}, so earlier deletions of backlogs are not listed`, {
         error: messageOf(error),
@@ -70,7 +84,7 @@ export class ExpiredBacklogs {
   }
 
   /** Call it before the segment that ends at `physicalEnd` is deleted. Never rejects, because a full disk needs the deletion most. */
-  async add(losses: readonly Backlog[], physicalEnd: number): Promise<void> {
+  async add(losses: readonly Loss[], physicalEnd: number): Promise<void> {
     const { clock } = this.options;
     const isNew = losses.length > 0 && physicalEnd !== this.physicalEnd;
     if (isNew) {
@@ -80,33 +94,59 @@ export class ExpiredBacklogs {
     await this.saver.saveIf(isNew).catch(() => undefined);
   }
 
-  /** The recent losses, and those of groups that have not resumed since. */
+  /** The recent losses of groups and operators, and those of groups that have not resumed since. */
   list(): readonly ExpiredBacklog[] {
-    const { clock, topics, groups } = this.options;
-    for (const [key, backlog] of this.backlogs) {
-      const exists = topics.find(backlog.topic) !== undefined && groups.find(backlog.group) !== undefined;
-      if (!exists || (clock.now() - backlog.atMs >= LISTED_MS && !this.isAbsent(backlog))) this.backlogs.delete(key);
-    }
-    return largest([...this.backlogs.values()]);
+    return largest(this.current().filter(({ kind }) => kind !== 'unsubscribed'));
   }
 
-  private report(loss: Backlog): void {
-    const { config, clock, logger, isMaster } = this.options;
-    const { group, topic, count } = loss;
-    const key = keyOf(topic, group);
-    const earlier = this.backlogs.get(key);
-    const isListed = earlier !== undefined && (clock.now() - earlier.atMs < LISTED_MS || this.isAbsent(earlier));
-    this.backlogs.set(key, { group, topic, count: count + (isListed ? earlier.count : 0), atMs: clock.now() });
-    const remedy = config.keepUnconsumedMessages
+  /** The topics without a subscription. Sending to one may be intended, so it counts as news only after its first loss. */
+  unsubscribed(newsOnly: boolean): readonly ExpiredBacklog[] {
+    return largest(this.current().filter((loss) => loss.kind === 'unsubscribed' && (!newsOnly || this.isRecent(loss))));
+  }
+
+  private current(): ExpiredBacklog[] {
+    const { topics, groups } = this.options;
+    for (const [key, loss] of this.backlogs) {
+      const exists = topics.find(loss.topic) !== undefined && (loss.kind !== undefined || groups.find(loss.group) !== undefined);
+      if (!exists || !this.isListed(loss)) this.backlogs.delete(key);
+    }
+    return [...this.backlogs.values()];
+  }
+
+  private report(loss: Loss): void {
+    const { clock, logger, isMaster } = this.options;
+    const { kind, group, topic, count } = loss;
+    const last = this.backlogs.get(keyOfLoss(loss));
+    const earlier = last && this.isListed(last) ? last : undefined;
+    const isRepeat = kind === 'unsubscribed' && earlier !== undefined;
+    this.backlogs.set(keyOfLoss(loss), { ...loss, count: count + (earlier?.count ?? 0), atMs: isRepeat ? earlier.atMs : clock.now() });
+    logger.log(isMaster && !isRepeat ? 'warn' : 'info', `retention has deleted ${messagesOf(loss)}${this.causeOf(loss)}`, {
+      group,
+      topic,
+      count,
+    });
+  }
+
+  private causeOf(loss: Loss): string {
+    if (loss.kind === 'unsubscribed') return ', to which no group subscribes';
+    const remedy = this.options.config.keepUnconsumedMessages
       ? 'the disk is nearly full, so enlarge it'
       : 'raise fileReservedTime to keep messages for longer';
-    const text = `retention has deleted ${messagesOf(loss)} that the group ${group} had not consumed`;
-    logger.log(isMaster ? 'warn' : 'info', `${text}: ${remedy}, or delete the group if it is no longer used`, { group, topic, count });
+    if (loss.kind === undefined) return ` that the group ${loss.group} had not consumed: ${remedy}, ${orGiveUp(loss)}`;
+    return loss.group === ''
+      ? ` that were abandoned transactions: ${remedy}, or resume their checks sooner`
+      : ` that were pending dead letters: ${remedy}, or resend or dismiss letters sooner`;
   }
 
-  private isAbsent({ group, topic }: Backlog): boolean {
+  private isRecent({ atMs }: ExpiredBacklog): boolean {
+    return this.options.clock.now() - atMs < LISTED_MS;
+  }
+
+  private isListed(loss: ExpiredBacklog): boolean {
     const { offsets, store } = this.options;
-    const committed = [...(offsets.ofTopic(group, topic) ?? [])];
-    return !isUnread(group, topic, this.options) && committed.some(([queueId, offset]) => offset < store.minQueueOffset(topic, queueId));
+    const { kind, group, topic } = loss;
+    if (kind === 'unsubscribed' || this.isRecent(loss)) return true;
+    const committed = kind === undefined ? [...(offsets.ofTopic(group, topic) ?? [])] : [];
+    return committed.some(([queueId, offset]) => offset < store.minQueueOffset(topic, queueId));
   }
 }

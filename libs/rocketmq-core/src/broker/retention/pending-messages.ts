@@ -1,16 +1,18 @@
 import { messageOf } from '../../base/index.js';
-import { COPIED_FORWARD, isCopiedForwardTopic, isDlqTopic, type MessageExt, type Span } from '../../protocol/index.js';
-import { forEachInSlices, type Logger, mapInSlices, nextTurn } from '../../runtime/index.js';
+import { COPIED_FORWARD, isCopiedForwardTopic, isDlqTopic, lengthOf, type MessageExt, type Span } from '../../protocol/index.js';
+import { type Logger, mapInSlices } from '../../runtime/index.js';
 import type { ExpiringLog, MessageStore } from '../../store/index.js';
 import type { OffsetTable } from '../offsets/offset-table.js';
 import { type MessageHolder, OwedScan, stayMaxMs } from '../readers/owed-scan.js';
 import type { QueueReader } from '../readers/queue-reader.js';
 import { abandonedTransactions } from './abandoned-transactions.js';
-import { isConsumption } from './backlog-scan.js';
+import type { Loss } from './expired-backlogs.js';
 import type { LetterGate } from './letter-gate.js';
 import { type LetterParts, PendingLetters } from './pending-letters.js';
-import type { PendingQueue } from './pending-queue.js';
+import type { PendingQueue, StoredQueue } from './pending-queue.js';
+import { type Holder, ownerOf, PendingSizes } from './pending-sizes.js';
 import { QueueCopy, type QueueCopyOptions } from './queue-copy.js';
+import { isConsumption } from './subscriptions.js';
 
 export interface PendingMessagesOptions extends LetterParts {
   readonly config: LetterParts['config'] & {
@@ -22,6 +24,7 @@ export interface PendingMessagesOptions extends LetterParts {
   readonly offsets: LetterParts['offsets'] & Pick<OffsetTable, 'groupsOf'>;
   readonly reader: QueueReader;
   readonly gate: LetterGate;
+  readonly isMaster: boolean;
   /** For a slave: the first offset of a queue at its master. 0 for a master, and while the master does not answer. */
   readonly masterStartOf: (queue: Pick<Expiring, 'topic' | 'queueId'>, signal: AbortSignal) => Promise<number>;
   readonly logger: Logger;
@@ -34,24 +37,67 @@ interface Expiring {
   readonly offsets: Span;
 }
 
-const ENTRIES_MAX = 4096;
+/** A holder is reported when it has this share of the space that copies may take. */
+const LARGE_SHARE = 1 / 4;
 /** A failed attempt leaves its copies in the log, so the pause before the next one doubles. */
 const PAUSE_MIN_MS = 10_000;
 const PAUSE_MAX_MS = 6 * 3_600_000;
 
-const keyOf = ({ topic, queueId }: Expiring): string => `${queueId} ${topic}`;
+const keyOf = ({ topic, queueId }: Pick<Expiring, 'topic' | 'queueId'>): string => `${queueId} ${topic}`;
 
-/** Keeps the pending dead letters and the abandoned transactions. A master copies them forward, and every replica keeps them until it has the copies. */
+/**
+ * Keeps the pending dead letters and the abandoned transactions. A master copies them forward, and every replica keeps them until it has the copies.
+ * A copy cannot give way until its own file expires, so the largest holders are not copied while all of them together exceed the budget. They
+ * stay in their files, which go when the disk is nearly full.
+ */
 export class PendingMessages implements MessageHolder {
   /** By queue: the size of its last copies. */
   private readonly copiedSizes = new Map<string, number>();
   private readonly failures = new Map<string, { readonly pauseMs: number; readonly untilMs: number }>();
 
-  constructor(private readonly options: PendingMessagesOptions) {}
+  private readonly sizes: PendingSizes;
+  /** The queues that no longer keep the first file. */
+  private givenUp = new Set<string>();
+  private largeHolders: readonly Holder[] = [];
+
+  constructor(private readonly options: PendingMessagesOptions) {
+    this.sizes = new PendingSizes(options);
+  }
+
+  /** As of the last `review`. */
+  get large(): readonly Holder[] {
+    return this.largeHolders;
+  }
+
+  async review(log: ExpiringLog): Promise<void> {
+    const { holders, budget, excess } = await this.survey(log);
+    const reported = new Set(this.largeHolders.map(keyOf));
+    // The budget changes with every file, which must not end a report and begin it again.
+    const limitOf = (holder: Holder) => budget * LARGE_SHARE * (reported.has(keyOf(holder)) ? 0.5 : 1);
+    this.largeHolders = holders.filter((holder) => holder.size > limitOf(holder) || excess.has(keyOf(holder)));
+    for (const { group, topic, count, size } of this.largeHolders.filter((holder) => !reported.has(keyOf(holder)))) {
+      const [what, remedy] = group === '' ? ['abandoned transactions', 'resume their checks'] : ['dead letters', 'resend or dismiss them'];
+      const text = `pending ${what} take much of the disk, and the oldest ones will be deleted before a send is refused: ${remedy}`;
+      this.options.logger.log('warn', text, { topic, count, size });
+    }
+  }
+
+  /** The messages that are still pending in a part of the log that is about to be deleted. */
+  async lostWith({ physicalEnd, signal }: ExpiringLog): Promise<Loss[]> {
+    const scan = new OwedScan(this.options.reader, physicalEnd, signal);
+    const losses: Loss[] = [];
+    for (const { topic, queueId, offsets } of await this.expiringQueues(scan)) {
+      // An unreadable file must not keep the disk full, so all of its messages count.
+      const count = await this.countPending({ topic, queueId, offsets }, scan).catch(() => (scan.assertActive(), lengthOf([offsets])));
+      if (count > 0) losses.push({ kind: 'pending', group: ownerOf(topic), topic, count });
+    }
+    return losses;
+  }
 
   async *owed(scan: OwedScan): AsyncGenerator<MessageExt> {
     if (!this.options.config.keepUnconsumedMessages) return;
     for (const expiring of await this.expiringQueues(scan)) {
+      if (this.givenUp.has(keyOf(expiring))) continue;
       let masterStart: number | undefined;
       for await (const message of this.pendingIn(await this.read(expiring, scan), expiring.offsets, scan)) {
         // No copy will come for a message that the master no longer has, and nobody could dismiss it.
@@ -61,16 +107,24 @@ export class PendingMessages implements MessageHolder {
     }
   }
 
-  /** Only for a master. A failure concerns only its own queue. @returns false if a queue has to be tried again */
-  async copyForward({ physicalEnd, isUrgent, signal }: ExpiringLog): Promise<boolean> {
-    const { reader, logger, clock } = this.options;
+  /** A failure concerns only its own queue. A slave only gives up what it has no room for. @returns false if a queue has to be tried again */
+  async copyForward(log: ExpiringLog): Promise<boolean> {
+    const { reader, logger, clock, isMaster } = this.options;
+    const { physicalEnd, isUrgent, signal } = log;
+    this.givenUp = new Set();
+    if (!isMaster && !isUrgent) return true;
+    const { holders, excess } = await this.survey(log);
+    if (isUrgent) this.givenUp = excess;
+    if (!isMaster) return true;
+    const sizes = new Map(holders.map((holder) => [keyOf(holder), holder.size]));
     const scan = new OwedScan(reader, physicalEnd, signal);
     let isDone = true;
     for (const expiring of await this.expiringQueues(scan)) {
       const key = keyOf(expiring);
       const { pauseMs = 0, untilMs = -Infinity } = this.failures.get(key) ?? {};
+      const plan = { size: sizes.get(key) ?? 0, isUrgent };
       try {
-        if (clock.monotonic() >= untilMs && (await this.copyQueue(expiring, scan, isUrgent))) this.failures.delete(key);
+        if (!excess.has(key) && clock.monotonic() >= untilMs && (await this.copyQueue(expiring, scan, plan))) this.failures.delete(key);
         else isDone = false;
       } catch (error) {
         scan.assertActive();
@@ -86,23 +140,55 @@ export class PendingMessages implements MessageHolder {
     return isDone;
   }
 
-  private async expiringQueues({ physicalEnd }: OwedScan): Promise<Expiring[]> {
-    const { store, topics, config, clock } = this.options;
+  /** `excess` has the keys of the holders that the budget does not cover after all smaller ones. */
+  private async survey({ copyBudget, signal }: ExpiringLog): Promise<{ holders: Holder[]; budget: number; excess: Set<string> }> {
+    const { store, reader } = this.options;
+    const scan = new OwedScan(reader, Infinity, signal);
+    const queues = this.keptQueues()
+      .map(({ topic, queueId }) => ({
+        topic,
+        queueId,
+        from: store.minQueueOffset(topic, queueId),
+        to: store.maxQueueOffset(topic, queueId),
+      }))
+      .filter(({ from, to }) => from < to);
+    const holders = await this.sizes.measure(queues, (stored) => this.statesOf(stored, scan));
+    const budget = holders.length === 0 ? 0 : copyBudget();
+    let room = budget;
+    return { holders, budget, excess: new Set(holders.filter(({ size }) => (room -= size) < 0).map(keyOf)) };
+  }
+
+  private keptQueues(): Pick<Expiring, 'topic' | 'queueId'>[] {
+    const { store, topics, config } = this.options;
     // Only the index tells whether a transaction has been resumed.
     const isKept = (topic: string) => isCopiedForwardTopic(topic) && (isDlqTopic(topic) || config.messageIndexEnable);
     const names = [...store.topics()].filter((topic) => isKept(topic) && topics.find(topic) !== undefined);
-    const queues = names.flatMap((topic) => store.queueIdsOf(topic).map((queueId) => ({ topic, queueId })));
-    const found = await mapInSlices(clock, queues, async (queue) => ({
+    return names.flatMap((topic) => store.queueIdsOf(topic).map((queueId) => ({ topic, queueId })));
+  }
+
+  private async expiringQueues({ physicalEnd }: OwedScan): Promise<Expiring[]> {
+    const { store, clock } = this.options;
+    const found = await mapInSlices(clock, this.keptQueues(), async (queue) => ({
       ...queue,
       offsets: await store.offsetsBefore(physicalEnd, { ...queue, queueOffset: 0 }),
     }));
     return found.filter(({ offsets }) => offsets.to > offsets.from);
   }
 
-  private async read({ topic, queueId, offsets }: Expiring, scan: OwedScan): Promise<PendingQueue> {
-    const { store } = this.options;
-    const stored = { topic, queueId, from: offsets.from, to: store.maxQueueOffset(topic, queueId) };
-    return isDlqTopic(topic) ? PendingLetters.read(stored, scan, this.options) : abandonedTransactions(stored, store);
+  private read({ topic, queueId, offsets }: Expiring, scan: OwedScan): Promise<PendingQueue> {
+    return this.statesOf({ topic, queueId, from: offsets.from, to: this.options.store.maxQueueOffset(topic, queueId) }, scan);
+  }
+
+  private async statesOf(stored: StoredQueue, scan: OwedScan): Promise<PendingQueue> {
+    return isDlqTopic(stored.topic) ? PendingLetters.read(stored, scan, this.options) : abandonedTransactions(stored, this.options.store);
+  }
+
+  private async countPending(expiring: Expiring, scan: OwedScan): Promise<number> {
+    const queue = await this.read(expiring, scan);
+    if (isDlqTopic(expiring.topic)) return lengthOf(queue.candidatesIn(expiring.offsets));
+    let count = 0;
+    for (const pending = this.pendingIn(queue, expiring.offsets, scan); (await pending.next()).done !== true;) count += 1;
+    return count;
   }
 
   private async *pendingIn(queue: PendingQueue, offsets: Span, scan: OwedScan): AsyncGenerator<MessageExt, undefined> {
@@ -111,13 +197,12 @@ export class PendingMessages implements MessageHolder {
   }
 
   /** @returns whether the queue has no pending message in the expiring offsets any more */
-  private async copyQueue(expiring: Expiring, scan: OwedScan, isUrgent: boolean): Promise<boolean> {
+  private async copyQueue(expiring: Expiring, scan: OwedScan, { size, isUrgent }: { size: number; isUrgent: boolean }): Promise<boolean> {
     const { store } = this.options;
     const queue = await this.read(expiring, scan);
     const { value: oldest } = await this.pendingIn(queue, expiring.offsets, scan).next();
     if (oldest === undefined) return true;
     const all = queue.candidatesIn({ from: oldest.queueOffset, to: queue.stored.to });
-    const size = await this.sizeOf(queue, all);
     if (this.isFutile(oldest, size) || store.replicaProblem !== undefined) return false;
     // Without room for all of them, copying one file's worth at a time costs their order, but neither a message nor a send.
     const isWhole = store.hasRoomFor(size) || (isUrgent && size <= store.segmentSize);
@@ -157,19 +242,5 @@ export class PendingMessages implements MessageHolder {
     if (!properties.has(COPIED_FORWARD) || clock.now() - storeTimestamp > stayMaxMs(config) / 2) return false;
     const allSizes = [...this.copiedSizes.values()].reduce((sum, one) => sum + one, 0);
     return store.maxPhysicalOffset - physicalOffset < 2 * Math.max(size, allSizes);
-  }
-
-  private async sizeOf({ stored: { topic, queueId } }: PendingQueue, spans: readonly Span[]): Promise<number> {
-    const { store, clock } = this.options;
-    let size = 0;
-    await forEachInSlices(clock, spans, async ({ from, to }) => {
-      for (let at = from; at < to;) {
-        const entries = await store.entriesOf(topic, queueId, { from: at, countMax: Math.min(ENTRIES_MAX, to - at) });
-        for (const entry of entries) size += entry.size;
-        at += Math.max(1, entries.length);
-        if (at < to) await nextTurn(clock);
-      }
-    });
-    return size;
   }
 }

@@ -1,23 +1,36 @@
+import { isDlqTopic, isRetryTopic } from '../../protocol/index.js';
 import { forEachInSlices } from '../../runtime/index.js';
 import type { ExpiringLog, ExpiryPolicy } from '../../store/index.js';
 import type { OffsetTable } from '../offsets/offset-table.js';
 import { keyOf } from '../offsets/queue-position.js';
-import { type Backlog, type BacklogParts, backlogsBefore, hasDropped, isConsumption, isUnread } from './backlog-scan.js';
-import { ExpiredBacklogs, type ExpiredBacklogsOptions, largest, messagesOf } from './expired-backlogs.js';
+import { BacklogLetters, type BacklogLettersOptions } from './backlog-letters.js';
+import { type Backlog, type BacklogParts, BacklogScan, bySubscription, type QueueBacklog } from './backlog-scan.js';
+import { ExpiredBacklogs, type ExpiredBacklogsOptions, largest, type Loss, messagesOf, orGiveUp } from './expired-backlogs.js';
 import { PendingMessages, type PendingMessagesOptions } from './pending-messages.js';
+import { allSubscriptions } from './subscriptions.js';
 
-type WaitingMessagesOptions = BacklogParts & ExpiredBacklogsOptions & PendingMessagesOptions & { readonly offsets: OffsetTable };
+type WaitingMessagesOptions = BacklogParts &
+  BacklogLettersOptions &
+  ExpiredBacklogsOptions &
+  PendingMessagesOptions & { readonly offsets: OffsetTable; readonly isSystem: (topic: string) => boolean };
+
+const totalsOf = (queues: readonly QueueBacklog[]): Backlog[] =>
+  bySubscription(queues).map(({ group, topic, count }) => ({ group, topic, count }));
 
 /** Tells retention which messages a group or an operator still waits for, and reports what it keeps and loses. */
 export class WaitingMessages implements ExpiryPolicy {
   readonly pending: PendingMessages;
   readonly expired: ExpiredBacklogs;
+  private readonly scan: BacklogScan;
+  private readonly letters: BacklogLetters;
   private keptBacklogs: readonly Backlog[] = [];
   private loggedKeys = new Set<string>();
 
   constructor(private readonly options: WaitingMessagesOptions) {
     this.pending = new PendingMessages(options);
     this.expired = new ExpiredBacklogs(options);
+    this.scan = new BacklogScan(options);
+    this.letters = new BacklogLetters(this.scan, options);
   }
 
   /** The backlogs in the first file of the log, if it has expired. */
@@ -25,29 +38,28 @@ export class WaitingMessages implements ExpiryPolicy {
     return this.keptBacklogs;
   }
 
+  review(log: ExpiringLog): Promise<void> {
+    return this.options.isMaster ? this.pending.review(log) : Promise.resolve();
+  }
+
   copyForward(log: ExpiringLog): Promise<boolean> {
-    return this.options.isMaster ? this.pending.copyForward(log) : Promise.resolve(true);
+    return this.pending.copyForward(log);
   }
 
   async keeps({ physicalEnd }: ExpiringLog): Promise<boolean> {
     const { clock, logger, isMaster } = this.options;
-    const backlogs = await backlogsBefore(physicalEnd, this.options);
-    const reported: Backlog[] = [];
+    const backlogs = totalsOf(await this.scan.before(physicalEnd));
     const logged = this.loggedKeys;
     this.loggedKeys = new Set();
     await forEachInSlices(clock, backlogs, (backlog) => {
-      // A running group needs no remedy: its reader of the topic starts soon, or it has dropped the topic.
-      if (isUnread(backlog.group, backlog.topic, this.options)) return;
-      reported.push(backlog);
       const key = keyOf(backlog.topic, backlog.group);
       this.loggedKeys.add(key);
       if (logged.has(key)) return;
       const text = `expired files are kept for ${messagesOf(backlog)} that the group ${backlog.group} has not consumed`;
-      const remedy =
-        'start its consumers before the disk usage reaches diskSpaceCleanForciblyRatio, or delete the group if it is no longer used';
+      const remedy = `start its consumers before the disk usage reaches diskSpaceCleanForciblyRatio, ${orGiveUp(backlog)}`;
       logger.log(isMaster ? 'warn' : 'info', `${text}: ${remedy}`, { ...backlog });
     });
-    this.keptBacklogs = largest(reported);
+    this.keptBacklogs = largest(backlogs);
     return backlogs.length > 0;
   }
 
@@ -56,23 +68,36 @@ export class WaitingMessages implements ExpiryPolicy {
     this.loggedKeys.clear();
   }
 
-  async deleting({ physicalEnd }: ExpiringLog): Promise<void> {
-    await this.expired.add(await backlogsBefore(physicalEnd, this.options), physicalEnd);
-    if (this.options.isMaster && this.options.config.keepUnconsumedMessages) await this.advanceUnsubscribed(physicalEnd);
+  async release(log: ExpiringLog): Promise<boolean> {
+    const { isMaster, config, store, offsets } = this.options;
+    const backlogs = await this.scan.before(log.physicalEnd);
+    const saved = new Set(backlogs.filter(({ count }) => count === 0));
+    const small = config.keepUnconsumedMessages ? await this.letters.smallAmong(backlogs) : [];
+    // A slave waits for the letters of its master while it has room. A master that lacks its slaves stores no message either.
+    if (small.length > 0 && (isMaster ? store.replicaProblem !== undefined : store.hasRoomFor(store.segmentSize))) return false;
+    for (const backlog of isMaster ? small : [])
+      if (await this.letters.convert(backlog, log)) for (const queue of backlog.queues) saved.add(queue);
+    // The offsets tell the slaves that the group needs nothing more from this file, and spare its consumers a correction.
+    for (const queue of isMaster ? saved : []) if (offsets.query(queue) < queue.end) offsets.commit(queue, queue.end);
+    const lost = totalsOf(backlogs.filter((queue) => !saved.has(queue)));
+    await this.expired.add([...lost, ...(await this.pending.lostWith(log)), ...(await this.unsubscribedIn(log))], log.physicalEnd);
+    return true;
   }
 
-  /** A slave may not know that a running group has dropped a topic, and would keep the file for as long as the group's offset is in it. */
-  private async advanceUnsubscribed(physicalEnd: number): Promise<void> {
-    const { offsets, store, topics, clock } = this.options;
-    await forEachInSlices(clock, offsets.pairs(), ({ group, topic }) => {
-      const isDropped = () => hasDropped(group, topic, this.options);
-      if (!isConsumption(group, topic) || !isDropped()) return undefined;
-      return forEachInSlices(clock, Array(topics.find(topic)?.readQueueNums ?? 0).keys(), async (queueId) => {
-        const position = { group, topic, queueId };
-        const queueOffset = offsets.query(position);
-        const { from, to } = await store.offsetsBefore(physicalEnd, { topic, queueId, queueOffset });
-        if (to > from && isDropped() && offsets.query(position) === queueOffset) offsets.commit(position, to);
-      });
+  /** The messages of applications' topics to which no group subscribes. */
+  private async unsubscribedIn({ physicalEnd }: ExpiringLog): Promise<Loss[]> {
+    const { store, topics, clock, isSystem } = this.options;
+    const subscribed = new Set(allSubscriptions(this.options).map(({ topic }) => topic));
+    const losses: Loss[] = [];
+    await forEachInSlices(clock, [...store.topics()], async (topic) => {
+      if (subscribed.has(topic) || isSystem(topic) || isRetryTopic(topic) || isDlqTopic(topic) || topics.find(topic) === undefined) return;
+      let count = 0;
+      for (const queueId of store.queueIdsOf(topic)) {
+        const { from, to } = await store.offsetsBefore(physicalEnd, { topic, queueId, queueOffset: 0 });
+        count += Math.max(0, to - from);
+      }
+      if (count > 0) losses.push({ kind: 'unsubscribed', group: '', topic, count });
     });
+    return losses;
   }
 }

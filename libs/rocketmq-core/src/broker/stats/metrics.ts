@@ -65,6 +65,8 @@ export interface MetricsSource {
   };
   readonly keptBacklogs: readonly Backlog[];
   readonly expiredBacklogs: readonly Backlog[];
+  readonly unsubscribedTopics: readonly Backlog[];
+  readonly largeHolders: readonly (Backlog & { readonly size: number })[];
   readonly undecidedTransactions: readonly UndecidedTransactions[];
   readonly clock: Pick<Clock, 'now' | 'nextTurn'>;
   /** Bytes in use on the file system of the store. */
@@ -283,7 +285,12 @@ function unknownDrafts({ stats, isSystem }: MetricsSource): Draft[] {
 const byTopic = (counts: Iterable<readonly [topic: string, count: number]>): Draft[] =>
   Array.from(counts, ([topic, count]): Draft => [{ topic }, count]);
 
-function backlogMetrics({ keptBacklogs, expiredBacklogs }: MetricsSource): [string, 'gauge', string, Draft[]][] {
+function backlogMetrics({
+  keptBacklogs,
+  expiredBacklogs,
+  unsubscribedTopics,
+  largeHolders,
+}: MetricsSource): [string, 'gauge', string, Draft[]][] {
   const drafts = (backlogs: readonly Backlog[]) =>
     backlogs.map(({ topic, group, count }): Draft => [{ topic, consumer_group: group }, count]);
   return [
@@ -294,6 +301,18 @@ function backlogMetrics({ keptBacklogs, expiredBacklogs }: MetricsSource): [stri
       drafts(keptBacklogs),
     ],
     ['expired_backlog_messages', 'gauge', 'Messages that were recently deleted before a group had consumed them.', drafts(expiredBacklogs)],
+    [
+      'expired_unsubscribed_messages',
+      'gauge',
+      'Messages that have expired in a topic to which no group subscribed.',
+      byTopic(unsubscribedTopics.map(({ topic, count }) => [topic, count])),
+    ],
+    [
+      'large_pending_bytes',
+      'gauge',
+      'Size of pending dead letters or abandoned transactions that take much of the disk.',
+      byTopic(largeHolders.map(({ topic, size }) => [topic, size])),
+    ],
   ];
 }
 

@@ -12,6 +12,8 @@ export interface RuntimeInfoSource {
   readonly delayRows: readonly (readonly [name: string, value: string])[];
   readonly keptBacklogs: readonly object[];
   readonly expiredBacklogs: readonly object[];
+  readonly unsubscribedTopics: readonly object[];
+  readonly largeHolders: readonly object[];
   readonly undecidedTransactions: readonly object[];
   readonly figures: StoreFigures;
   /** When the oldest message was stored, ms since the epoch; -1 without any. */
@@ -148,6 +150,8 @@ export function runtimeInfo(source: RuntimeInfoSource): Map<string, string> {
     ...(source.waitingForName === undefined ? [] : [['waitingForName', source.waitingForName] as const]),
     ...listRow('keptBacklogs', source.keptBacklogs),
     ...listRow('expiredBacklogs', source.expiredBacklogs),
+    ...listRow('unsubscribedTopics', source.unsubscribedTopics),
+    ...listRow('largeHolders', source.largeHolders),
     ...listRow('undecidedTransactions', source.undecidedTransactions),
   ]);
 }

@@ -208,5 +208,7 @@ export function changedGroup(wanted: SubscriptionGroupConfig, groups: GroupTable
   if (wanted.retryQueueNums < 0 || wanted.retryQueueNums > ConfigLimit.RETRY_QUEUES) {
     throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `a group must have between 0 and ${ConfigLimit.RETRY_QUEUES} retry queues`);
   }
-  return { ...wanted, attributes: alterAttributes(groupAttributes, current?.attributes, wanted.attributes) };
+  // Subscriptions are not a setting: a tool that omits them, or has read them a while ago, must not end one.
+  const { subscriptionDataSet } = current ?? wanted;
+  return { ...wanted, subscriptionDataSet, attributes: alterAttributes(groupAttributes, current?.attributes, wanted.attributes) };
 }

@@ -3,17 +3,21 @@ import { CheckTransactionState, PropertyName, type MessageExt } from '../../prot
 import type { Peer } from '../../remoting/index.js';
 import type { ProducerTable } from '../clients/producer-table.js';
 import type { BrokerIdentity } from '../config/listen-address.js';
-import { askedRecord, checkTimesOf, type HalfTarget } from './half-message.js';
+import { CheckWindow } from './check-window.js';
+import { askedRecord, checkTimesOf, halfTargetOf, type HalfTarget } from './half-message.js';
 
 /** As Java: ProducerManager.getAvailableChannel. */
 const TRIES_MAX = 3;
 
 /** Asks a producer for the state of its transaction. As Java: AbstractTransactionalMessageCheckListener.sendCheckMessage. */
 export class CheckBack {
+  private readonly window = new CheckWindow();
+
   constructor(
     private readonly producers: Pick<ProducerTable, 'members'>,
     private readonly identity: () => BrokerIdentity,
     private readonly access: Pick<RequestCheck, 'mayEndTransaction'> | undefined,
+    private readonly halfAt: (physicalOffset: number) => Promise<MessageExt | undefined>,
   ) {}
 
   /** Whether a producer of the group is connected. */
@@ -21,8 +25,30 @@ export class CheckBack {
     return this.peersOf(target).length > 0;
   }
 
-  /** Asks the producers of the group in turn. @returns whether the request was written to a connection */
+  /** @returns whether the request was written to a connection, or waits until the group has answered earlier ones */
   ask(half: MessageExt, target: HalfTarget): boolean {
+    return !this.window.admit(target.group, half) || this.send(half, target);
+  }
+
+  /** Never rejects. */
+  async answered(group: string, queueOffset: number): Promise<void> {
+    const next = this.window.answered(group, queueOffset);
+    if (next !== undefined) await this.sendAt(next);
+  }
+
+  async beginRound(): Promise<void> {
+    for (const physicalOffset of this.window.reset()) await this.sendAt(physicalOffset);
+  }
+
+  /** A half message that cannot be read is left to the next round, which reports the failure. */
+  private async sendAt(physicalOffset: number): Promise<void> {
+    const half = await this.halfAt(physicalOffset).catch(() => undefined);
+    const target = half && halfTargetOf(half);
+    if (half !== undefined && target !== undefined) this.send(half, target);
+  }
+
+  /** Asks the producers of the group in turn. */
+  private send(half: MessageExt, target: HalfTarget): boolean {
     const peers = this.peersOf(target);
     const { brokerName, messageId } = this.identity();
     const transactionId = half.properties.get(PropertyName.UNIQ_KEY);

@@ -18,7 +18,7 @@ describe('the checks of undecided transactions', () => {
 
   it('checks for three days with pauses that grow to an hour, and stops before the transaction log of Nest can no longer roll back', async () => {
     await open();
-    fixture.connect();
+    fixture.connect('P', 'unknown');
     const { storeTimestamp } = await fixture.half('a');
     await fixture.clock.advance(71 * HOUR);
     expect(await fixture.messages(TRANS_CHECK_MAX_TIME_TOPIC)).toEqual([]);
@@ -32,9 +32,35 @@ describe('the checks of undecided transactions', () => {
     expect(await copiesOf('a')).toHaveLength(pauses.length + 2);
   });
 
+  it('repeats an unanswered check in every round without a copy, and pauses again after an answer', async () => {
+    await open();
+    fixture.connect();
+    await fixture.half('a', { properties: { TRANSACTION_CHECK_TIMES: '25' } });
+    await rounds(15);
+    const { length } = asked();
+    await rounds(3);
+    expect([asked().length - length, (await copiesOf('a')).length]).toEqual([3, 2]);
+    for (const one of fixture.questions.splice(0)) await fixture.answer(one, 'unknown');
+    await rounds(3);
+    expect(asked()).toEqual([]);
+  });
+
+  it('leaves a group no more checks to answer than its producers hold, and sends the next one after each answer', async () => {
+    await open();
+    fixture.connect();
+    fixture.connect('Q');
+    await Promise.all(Array.from({ length: 1002 }, (_, at) => fixture.half(`t${at}`)));
+    await fixture.half('other', { properties: { PGROUP: 'Q' } });
+    await rounds(1);
+    expect([asked().length, asked().at(-1)]).toEqual([1001, 'other']);
+    for (const one of fixture.questions.splice(0).slice(0, 5)) await fixture.answer(one, 'commit');
+    await fixture.clock.settle();
+    expect(asked()).toEqual(['t1000', 't1001']);
+  });
+
   it('does not let the pauses grow when transactionCheckMax is set', async () => {
     await open({ transactionCheckMax: 40 });
-    fixture.connect();
+    fixture.connect('P', 'unknown');
     await fixture.half('a');
     await rounds(41);
     expect(pausesOf(askedAt('a'))).toEqual(Array(39).fill(ROUND));
@@ -43,7 +69,7 @@ describe('the checks of undecided transactions', () => {
 
   it('checks other transactions in every round during a long pause, and holds no record that is older than that pause', async () => {
     await open();
-    fixture.connect();
+    fixture.connect('P', 'unknown');
     await fixture.half('old');
     await fixture.clock.advance(6 * HOUR);
     await fixture.half('new');
@@ -57,7 +83,7 @@ describe('the checks of undecided transactions', () => {
 
   it('keeps the pause of a half message that other transactions push along the queue, also over a restart', async () => {
     await open({}, { stayDistanceMax: 3 });
-    fixture.connect();
+    fixture.connect('P', 'unknown');
     await fixture.half('a', { properties: { TRANSACTION_CHECK_TIMES: '25' } });
     const busyRounds = async (count: number) => {
       for (let round = 0; round < count; round += 1) {
@@ -70,7 +96,7 @@ describe('the checks of undecided transactions', () => {
     expect(asked()).toEqual([]);
     expect(await copiesOf('a')).toHaveLength(11);
     fixture = await fixture.restarted();
-    fixture.connect();
+    fixture.connect('P', 'unknown');
     await busyRounds(3);
     expect(asked()).toEqual(['a']);
     for (const one of fixture.questions) await fixture.answer(one, 'commit');
@@ -79,7 +105,7 @@ describe('the checks of undecided transactions', () => {
 
   it('does not copy paused half messages again and again because there are many of them', async () => {
     await open({}, { stayDistanceMax: 3 });
-    fixture.connect();
+    fixture.connect('P', 'unknown');
     for (let at = 0; at < 10; at += 1) await fixture.half(`t${at}`, { properties: { TRANSACTION_CHECK_TIMES: '50' } });
     await rounds(2);
     const { length } = await fixture.messages(TRANS_HALF_TOPIC);
@@ -89,7 +115,7 @@ describe('the checks of undecided transactions', () => {
 
   it('reports transactions ten minutes after their first check was due, with or without a producer, until they end', async () => {
     await open();
-    fixture.connect();
+    fixture.connect('P', 'unknown');
     const { storeTimestamp: sinceMs } = await fixture.half('a');
     await fixture.half('b');
     await fixture.half('nobody', { properties: { PGROUP: 'Q' } });

@@ -10,6 +10,8 @@ const REMEMBERED_MAX = 1_000_000;
  * Memory only: after a restart the op messages contain this information.
  */
 export class HalfTable {
+  /** The open half messages whose last check has no answer. */
+  readonly unanswered = new Set<number>();
   private readonly ending = new Set<number>();
   private readonly ended = new Map<number, HalfEnd>();
   private readonly newer = new Map<number, number>();
@@ -62,11 +64,13 @@ export class HalfTable {
 
   end(queueOffset: number, how: HalfEnd): void {
     this.leaveEnding(queueOffset);
+    this.unanswered.delete(queueOffset);
     this.ended.set(queueOffset, how);
     forgetFirst(this.ended);
   }
 
   move(from: number, to: number): void {
+    if (this.unanswered.has(from)) this.unanswered.add(to);
     this.end(from, 'moved');
     this.newer.set(from, to);
     forgetFirst(this.newer);

@@ -53,6 +53,7 @@ export class Transactions implements SystemReader {
   readonly halves = new HalfTable();
   readonly counts: TransactionCountTable;
   readonly ops: OpBatchLoop;
+  private readonly checkBack: CheckBack;
   private readonly check: HalfCheck;
   private readonly checking: Loop;
   private readonly counting: CountLoop;
@@ -71,6 +72,7 @@ export class Transactions implements SystemReader {
       settings: config,
     });
     const log = { written: () => store.figures().maxPhysicalOffset, flushed: () => store.figures().flushedPhysicalOffset };
+    this.checkBack = new CheckBack(producers, identity, options.access, (physicalOffset) => this.messageAt(physicalOffset));
     this.check = new HalfCheck({
       reader,
       writer,
@@ -83,7 +85,7 @@ export class Transactions implements SystemReader {
       logger,
       settings: config,
       stayDistanceMax: options.stayDistanceMax ?? STAY_DISTANCE_MAX,
-      checkBack: new CheckBack(producers, identity, options.access),
+      checkBack: this.checkBack,
       prepareDiscard: () => this.prepareDiscard(),
       onDiscard: (half) => this.counts.end(halfTargetOf(half)?.topic ?? half.topic, 'abandoned'),
     });
@@ -140,6 +142,12 @@ export class Transactions implements SystemReader {
     const outcome = await writer.append(half);
     if (isAccepted(outcome)) this.counts.add(draft.topic, 1);
     return outcome;
+  }
+
+  /** A producer has reported a state of its transaction, which may be `unknown`. */
+  noteAnswer(group: string, queueOffset: number): void {
+    const newest = this.halves.newestOf(queueOffset);
+    if (this.halves.unanswered.delete(newest)) void this.checkBack.answered(group, newest);
   }
 
   /** Whether an op message has closed a half message from before the start, which `halves` cannot know. */

@@ -8,6 +8,7 @@ import { ClientAdmin } from './consumers.js';
 import { DelayedAdmin } from './delayed.js';
 import { FigureAdmin } from './figures.js';
 import { GroupAdmin } from './groups.js';
+import { SubscriptionAdmin } from './subscriptions.js';
 import { MemberAdmin } from './members.js';
 import { TraceAdmin } from './message-traces.js';
 import { MessageAdmin } from './messages.js';
@@ -27,6 +28,7 @@ import { UserAdmin } from './users.js';
 export class AdminClient {
   readonly topics: TopicAdmin;
   readonly groups: GroupAdmin;
+  readonly subscriptions: SubscriptionAdmin;
   readonly offsets: OffsetAdmin;
   readonly orderConf: OrderConfAdmin;
   readonly cluster: ClusterAdmin;
@@ -56,6 +58,7 @@ export class AdminClient {
     this.topics = new TopicAdmin(call, guard);
     const store = new StoreReader(call);
     this.groups = new GroupAdmin(call, this.topics, guard);
+    this.subscriptions = new SubscriptionAdmin(call);
     this.offsets = new OffsetAdmin(call, this.topics, this.groups, store);
     this.orderConf = new OrderConfAdmin(call);
     this.cluster = new ClusterAdmin(call);

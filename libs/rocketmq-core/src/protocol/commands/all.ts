@@ -7,6 +7,7 @@ import * as operations from './operations.js';
 import * as pop from './pop.js';
 import * as replication from './replication.js';
 import * as routing from './routing.js';
+import * as subscriptions from './subscriptions.js';
 import * as topics from './topics.js';
 import * as transactions from './transactions.js';
 
@@ -22,6 +23,7 @@ const files: readonly Readonly<Record<string, CheckedCommand>>[] = [
   access,
   replication,
   backup,
+  subscriptions,
 ];
 
 /** Every request of the protocol. */

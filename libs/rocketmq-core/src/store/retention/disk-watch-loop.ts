@@ -23,14 +23,17 @@ export interface DiskUse {
 export type DiskPressure = 'none' | 'expire' | 'force' | 'full';
 
 const PERIOD_MS = 5000;
+/** Giving up less than this share of a disk would not help its senders. */
+const NEGLIGIBLE_SHARE = 0.01;
 
 /**
- * Checks the free disk space. Refuses appends while the disk is fuller than `diskSpaceWarningLevelRatio`. Reads continue. As Java:
+ * Checks the free disk space. Refuses appends while the disk is fuller than `diskSpaceWarningLevelRatio`. Reads continue, and half
+ * of the remaining space is a reserve for the writes that lead to free space: deliveries, copies and the work of operators. As Java:
  * DefaultMessageStore.CleanCommitLogService.isSpaceFull, which checks every 10 s.
  */
 export class DiskWatchLoop {
-  /** Whether retention waits for owed messages. Only their delivery makes room then, so it may use half of the space that is left. */
-  isRetentionHeld = false;
+  /** Whether retention can still delete expired files. Sends go on meanwhile, in the reserve. */
+  isFreeing = false;
   private isMakingRoom = false;
   private readonly loop: Loop;
 
@@ -65,11 +68,11 @@ export class DiskWatchLoop {
   }
 
   /** Admits copies however full the disk is, for work that frees more space than it uses. */
-  async makingRoom(work: () => Promise<unknown>): Promise<void> {
+  async makingRoom<T>(work: () => Promise<T>): Promise<T> {
     this.isMakingRoom = true;
     try {
       this.check();
-      await work();
+      return await work();
     } finally {
       this.isMakingRoom = false;
       this.check();
@@ -79,6 +82,14 @@ export class DiskWatchLoop {
   /** Whether appends would go on after the log has grown by this many bytes. */
   hasRoomFor(size: number): boolean {
     return this.pressureOf(this.pressingShare(this.options.folders.commitLog, size)) !== 'full';
+  }
+
+  /** Half of the space below `diskMaxUsedSpaceRatio` that would be free without the expired files. The other half is for more traffic. */
+  copyBudget(expiredSize: number): number {
+    const { config, files, folders, log } = this.options;
+    const { total, free } = files.spaceSync(folders.commitLog);
+    const neededSize = Math.min(total * (1 - this.limit('diskMaxUsedSpaceRatio')), config.diskSpaceAmpleSize || Infinity);
+    return Math.max((free + expiredSize - neededSize) / 2, log.segments.segmentSize / 2, total * NEGLIGIBLE_SHARE);
   }
 
   // As Java: UtilAll.getDiskPartitionSpaceUsedPercent.
@@ -99,11 +110,14 @@ export class DiskWatchLoop {
     const [commitLog, consumeQueue] = [this.pressingShare(folders.commitLog), this.pressingShare(folders.consumeQueue)];
     const share = Math.max(commitLog, consumeQueue);
     const pressure = this.pressureOf(share);
-    if (pressure === 'full') {
+    const isInReserve = share < (1 + this.limit('diskSpaceWarningLevelRatio')) / 2;
+    if (pressure === 'full' && !(this.isFreeing && isInReserve)) {
       const folder = commitLog >= consumeQueue ? folders.commitLog : folders.consumeQueue;
-      const hasReserve = this.isMakingRoom || (this.isRetentionHeld && share < (1 + this.limit('diskSpaceWarningLevelRatio')) / 2);
       const remedy = 'Free some space, raise diskSpaceWarningLevelRatio, or set diskSpaceAmpleSize';
-      health.diskFull(`the disk that contains ${folder} is full: ${(share * 100).toFixed(1)} % used. ${remedy}`, hasReserve);
+      health.diskFull(
+        `the disk that contains ${folder} is full: ${(share * 100).toFixed(1)} % used. ${remedy}`,
+        this.isMakingRoom || isInReserve,
+      );
     } else {
       health.diskHasRoom();
       // The filler stops at the first write that fails for lack of space.

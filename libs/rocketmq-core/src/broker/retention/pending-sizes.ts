@@ -1,0 +1,57 @@
+import { DLQ_PREFIX, isDlqTopic, lengthOf, progressGroupOf, stateTopicOf } from '../../protocol/index.js';
+import type { MessageStore } from '../../store/index.js';
+import type { OffsetTable } from '../offsets/offset-table.js';
+import { type Backlog, type BacklogParts, entriesIn } from './backlog-scan.js';
+import type { PendingQueue, StoredQueue } from './pending-queue.js';
+
+/** The pending dead letters of a group, or the abandoned transactions, whose `group` is empty. */
+export interface Holder extends Backlog {
+  readonly queueId: number;
+  /** In bytes. */
+  readonly size: number;
+}
+
+interface SizeParts extends Pick<BacklogParts, 'clock'> {
+  readonly store: MessageStore;
+  readonly offsets: Pick<OffsetTable, 'query'>;
+}
+
+export const ownerOf = (topic: string): string => (isDlqTopic(topic) ? topic.slice(DLQ_PREFIX.length) : '');
+
+/** Measures the queues of pending messages. While no state changes, it reads only the entries that have been added. */
+export class PendingSizes {
+  private known = new Map<string, { readonly holder: Holder; readonly version: string; readonly end: number }>();
+
+  constructor(private readonly parts: SizeParts) {}
+
+  /** @returns the smallest holder first @throws OperationFailed */
+  async measure(queues: readonly StoredQueue[], read: (stored: StoredQueue) => Promise<PendingQueue>): Promise<Holder[]> {
+    const known: PendingSizes['known'] = new Map();
+    for (const stored of queues) {
+      const { topic, queueId, to: end } = stored;
+      const [key, version] = [`${queueId} ${topic}`, this.versionOf(stored)];
+      const last = this.known.get(key);
+      const earlier = last?.version === version && last.end <= end ? last : undefined;
+      // A queue that cannot be read must not stop the others. Its copy reports the failure.
+      const spans = earlier
+        ? [{ from: earlier.end, to: end }]
+        : await read(stored).then(
+            (queue) => queue.candidatesIn(stored),
+            () => [stored],
+          );
+      let size = earlier?.holder.size ?? 0;
+      for await (const entries of entriesIn({ topic, queueId, spans }, this.parts)) for (const entry of entries) size += entry.size;
+      const count = (earlier?.holder.count ?? 0) + lengthOf(spans);
+      known.set(key, { holder: { group: ownerOf(topic), topic, queueId, count, size }, version, end });
+    }
+    this.known = known;
+    return Array.from(known.values(), ({ holder }) => holder).sort((a, b) => a.size - b.size);
+  }
+
+  private versionOf({ topic, queueId, from }: StoredQueue): string {
+    const { store, offsets } = this.parts;
+    const group = ownerOf(topic);
+    const redriveOffset = offsets.query({ topic, queueId, group: progressGroupOf(group) });
+    return [from, store.deletedBefore(topic), store.maxQueueOffset(stateTopicOf(group), 0), redriveOffset].join();
+  }
+}
