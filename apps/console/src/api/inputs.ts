@@ -88,6 +88,9 @@ export const inputs = {
 
   'GET groups': none,
   'GET group': group,
+  /** The topics that no member reads, and whose messages the brokers keep for the group. */
+  'GET group/idle-subscriptions': group,
+  'DELETE group/subscription': group.extend({ topic: topicName }),
   'GET group/lag': group,
   'POST group': groupSettings,
   'PUT group': groupSettings,

@@ -38,6 +38,7 @@ interface Outputs {
   'GET topic/pending': PendingList;
   'GET groups': GroupList;
   'GET group': GroupDetail;
+  'GET group/idle-subscriptions': PartialResult & { readonly subscriptions: readonly { readonly topic: string; readonly lag: number }[] };
   'GET group/lag': Series<'lag'>;
   'GET group/pending': PendingList;
   'GET group/reset': ResetPreview;

@@ -39,6 +39,7 @@ const table: readonly Row[] = [
   ['getUser -u support', 'whole', 'whole', 'notice'],
   ['haStatus', 'whole', 'whole', 'notice'],
   ['listAcl', 'whole', 'whole', 'notice'],
+  ['listSubscriptions -g billing', 'notice', 'whole', 'notice'],
   ['listUser', 'whole', 'whole', 'notice'],
   ['printDeadLetter -g billing', 'notice', 'notice', 'notice'],
   ['printMsg -t orders', 'notice', 'whole', 'notice'],
@@ -70,6 +71,7 @@ const table: readonly Row[] = [
   ['GET topic/producers?topic=orders', 'whole', 'whole', 'notice'],
   ['GET groups', 'assumed', 'whole', 'notice'],
   ['GET group?group=billing', 'notice', 'whole', 'notice'],
+  ['GET group/idle-subscriptions?group=billing', 'notice', 'whole', 'notice'],
   ['GET group/lag?group=billing', 'whole', 'whole', 'whole'],
   ['GET group/pending?group=billing', 'error', 'whole', 'error'],
   ['GET group/reset?group=billing&topic=orders&to=first', 'error', 'whole', 'error'],
@@ -99,7 +101,7 @@ const withoutBrokers = 'checkBackup getBrokerEpoch getControllerMetaData getSync
 /** These fail unless they reach all their brokers, which changes.ci.spec.ts tests. */
 const changes = `
   addWritePerm backup cleanBrokerMetadata cloneGroupOffset createAcl createUser deleteAcl deleteSubGroup deleteTopic deleteUser dismissDeadLetter
-  electMaster export import joinBroker moveDeadLetter resendDeadLetter resetOffsetByTime restore restoreDeadLetter retireBroker sendMessage setConsumeMode
+  electMaster export import joinBroker moveDeadLetter removeSubscription resendDeadLetter resetOffsetByTime restore restoreDeadLetter retireBroker sendMessage setConsumeMode
   skipAccumulatedMessage updateAcl updateBrokerConfig updateOrderConf updateSubGroup updateTopic updateTopicPerm updateUser wipeWritePerm`;
 
 interface Answer extends PartialResult {

@@ -17,7 +17,9 @@ const shared = Object.entries(commandGroups)
   .filter(
     (command) =>
       !deadLetterCommands.includes(command) &&
-      !['tail', 'problems', 'story', 'findMessage', 'joinBroker', 'retireBroker'].includes(command.name),
+      !['tail', 'problems', 'story', 'findMessage', 'joinBroker', 'retireBroker', 'listSubscriptions', 'removeSubscription'].includes(
+        command.name,
+      ),
   );
 
 /** A value as our JSON has it. */

@@ -195,6 +195,18 @@ describe('groups', () => {
     expect((await client.admin().groups.configs(fixture.cluster.broker().address)).has(group)).toBe(false);
   });
 
+  it('list the topics that no member reads, until their subscription is removed', async () => {
+    const idle = async () => (await api.call('GET group/idle-subscriptions', { group })).subscriptions;
+    const consumer = client.pushConsumer({ group, subscriptions: new Map([[topic, '*']]), onMessage: () => undefined });
+    await consumer.start();
+    await expect(api.call('DELETE group/subscription', { group, topic })).rejects.toThrow('stop it first');
+    await consumer.shutdown();
+    await send(2);
+    expect(await idle()).toEqual([{ topic, lag: 2 }]);
+    await api.call('DELETE group/subscription', { group, topic });
+    expect(await idle()).toEqual([]);
+  });
+
   it('show each retrying message once, with its attempt, error and next time', async () => {
     await send(2);
     await consume(({ tags }, { attempt }) => {

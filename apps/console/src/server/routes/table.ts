@@ -6,6 +6,7 @@ import type { Handlers } from './handlers.js';
 import { messageHandlers } from './messages.js';
 import { outboxHandlers } from './outbox.js';
 import { permissionHandlers } from './permissions.js';
+import { subscriptionHandlers } from './subscriptions.js';
 import { topicHandlers } from './topics.js';
 import { unblockHandlers } from './unblock.js';
 import { userHandlers } from './users.js';
@@ -22,6 +23,7 @@ export const handlers: Handlers = {
   ...waitingHandlers,
   ...outboxHandlers,
   ...unblockHandlers,
+  ...subscriptionHandlers,
   ...userHandlers,
   ...permissionHandlers,
 };

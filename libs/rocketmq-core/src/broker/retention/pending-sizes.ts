@@ -16,36 +16,44 @@ interface SizeParts extends Pick<BacklogParts, 'clock'> {
   readonly offsets: Pick<OffsetTable, 'query'>;
 }
 
+interface Measured {
+  readonly holder: Holder;
+  /** Changes with the states of the letters. */
+  readonly version: string;
+  readonly end: number;
+}
+
+type StateReader = (stored: StoredQueue) => Promise<PendingQueue>;
+
 export const ownerOf = (topic: string): string => (isDlqTopic(topic) ? topic.slice(DLQ_PREFIX.length) : '');
 
 /** Measures the queues of pending messages. While no state changes, it reads only the entries that have been added. */
 export class PendingSizes {
-  private known = new Map<string, { readonly holder: Holder; readonly version: string; readonly end: number }>();
+  private known = new Map<string, Measured>();
 
   constructor(private readonly parts: SizeParts) {}
 
-  /** @returns the smallest holder first @throws OperationFailed */
-  async measure(queues: readonly StoredQueue[], read: (stored: StoredQueue) => Promise<PendingQueue>): Promise<Holder[]> {
-    const known: PendingSizes['known'] = new Map();
+  /** @returns the smallest holder first */
+  async measure(queues: readonly StoredQueue[], read: StateReader): Promise<Holder[]> {
+    const known = new Map<string, Measured>();
     for (const stored of queues) {
-      const { topic, queueId, to: end } = stored;
-      const [key, version] = [`${queueId} ${topic}`, this.versionOf(stored)];
-      const last = this.known.get(key);
-      const earlier = last?.version === version && last.end <= end ? last : undefined;
-      // A queue that cannot be read must not stop the others. Its copy reports the failure.
-      const spans = earlier
-        ? [{ from: earlier.end, to: end }]
-        : await read(stored).then(
-            (queue) => queue.candidatesIn(stored),
-            () => [stored],
-          );
-      let size = earlier?.holder.size ?? 0;
-      for await (const entries of entriesIn({ topic, queueId, spans }, this.parts)) for (const entry of entries) size += entry.size;
-      const count = (earlier?.holder.count ?? 0) + lengthOf(spans);
-      known.set(key, { holder: { group: ownerOf(topic), topic, queueId, count, size }, version, end });
+      const key = `${stored.queueId} ${stored.topic}`;
+      // A queue that cannot be read must not stop the others, and is never given up. Its copy reports the failure.
+      const measured = await this.measureOne(stored, this.known.get(key), read).catch(() => undefined);
+      if (measured !== undefined) known.set(key, measured);
     }
     this.known = known;
     return Array.from(known.values(), ({ holder }) => holder).sort((a, b) => a.size - b.size);
+  }
+
+  private async measureOne(stored: StoredQueue, last: Measured | undefined, read: StateReader): Promise<Measured> {
+    const { topic, queueId, to: end } = stored;
+    const version = this.versionOf(stored);
+    const earlier = last?.version === version && last.end <= end ? last : undefined;
+    const spans = earlier ? [{ from: earlier.end, to: end }] : (await read(stored)).candidatesIn(stored);
+    let size = earlier?.holder.size ?? 0;
+    for await (const entries of entriesIn({ topic, queueId, spans }, this.parts)) for (const entry of entries) size += entry.size;
+    return { holder: { group: ownerOf(topic), topic, queueId, count: (earlier?.holder.count ?? 0) + lengthOf(spans), size }, version, end };
   }
 
   private versionOf({ topic, queueId, from }: StoredQueue): string {

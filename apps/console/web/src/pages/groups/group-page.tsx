@@ -17,6 +17,7 @@ import { MessageDrawer } from '../../message/message-drawer.js';
 import { RetriesPanel } from '../../message/waiting-panel.js';
 import { href, useRoute } from '../../navigation/route.js';
 import { DeleteGroup, EditGroup, Unblock } from './group-dialogs.js';
+import { IdleSubscriptions } from './idle-subscriptions.js';
 import { MaxRetries } from './max-retries.js';
 import { ResetOffsets } from './reset-offsets.js';
 
@@ -178,6 +179,7 @@ function Detail(detail: GroupDetail) {
         <DataTable label={t.groups.members} rows={members} columns={client} rowKey={(row) => row.clientId} empty={t.groups.noMembers} />
       </Panel>
       <Subscriptions {...detail} />
+      <IdleSubscriptions group={group} />
     </>
   );
 }
