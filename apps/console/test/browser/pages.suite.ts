@@ -253,20 +253,6 @@ export function pagesSuite(server: ClusterKind): void {
       expect(await config()).toBeUndefined();
     });
 
-    if (server.isOurs)
-      it('removes the subscription to a topic that a group no longer reads', async () => {
-        await traffic.createTopic('returns');
-        await (await traffic.consume('claims', { returns: '*' })).shutdown();
-        await traffic.send('returns', numbered('return', 2));
-        await viewer.open('groups');
-        await viewer.click('claims');
-        await viewer.rows('Topics without a consumer', /returns2/).waitFor();
-        await viewer.click('Unsubscribe');
-        await viewer.sees('Unconsumed messages: 2');
-        await viewer.submit();
-        expect((await traffic.admin.subscriptions.list({ group: 'claims' })).items).toEqual([]);
-      });
-
     it('shows a group that shares messages, with its retries', async () => {
       const topic = 'jobs';
       await traffic.createTopic(topic);

@@ -24,7 +24,12 @@ const BODY_SIZES = { orders: 3000, invoices: 3000, refunds: 100, clicks: 3000 };
 /** The messages of a day. No group ever subscribes to clicks. */
 const DAILY = ['orders', 'orders', 'orders', 'orders', 'orders', 'invoices', 'invoices', 'invoices', 'refunds', 'clicks'] as const;
 const SUBSCRIBED = ['orders', 'invoices', 'refunds'];
-const REPORT = /^retention has deleted /;
+const STEPS = [
+  ['has made dead letters', 'a backlog becomes dead letters'],
+  ['had not consumed: the disk is nearly full', 'a backlog gives way'],
+  ['take much of the disk', 'a large holder is named'],
+  ['were pending dead letters', 'letters give way'],
+] as const;
 const PROBLEMS = ['keptBacklogs', 'expiredBacklogs', 'unsubscribedTopics', 'largeHolders', 'messageRefusal'];
 
 const idOf = ({ body }: ReceivedMessage) => body.toString().trimEnd();
@@ -259,16 +264,13 @@ export class Year {
   }
 
   private loggerOf(host: string): Logger {
-    const log: Logger['log'] = (level, text, fields) => {
-      const { group = '', topic = '', count = 0 } = (fields ?? {}) as { group?: string; topic?: string; count?: number };
+    const log: Logger['log'] = (level, text, fields = {}) => {
       if (level === 'warn' || level === 'error') this.trace?.(`day ${this.day}: ${host} ${text} ${JSON.stringify(fields)}`);
-      if (text.startsWith('writes are refused')) this.note('a disk is full', host);
-      if (text.includes('has made dead letters')) this.note('a backlog becomes dead letters');
-      if (text.includes('take much of the disk')) this.note('a large holder is named');
+      for (const [words, step] of STEPS) if (level === 'warn' && text.includes(words)) this.note(step);
+      if (!text.startsWith('retention has deleted ')) return;
+      const { group, topic, count } = fields as { group: string; topic: string; count: number };
       // A slave only notes its losses, and the later losses of a topic without a subscription are no warnings.
-      if (!REPORT.test(text) || (level !== 'warn' && group !== '')) return;
-      if (group !== '') this.note(topic === dlqTopic(group) ? 'letters give way' : 'a backlog gives way');
-      this.reported.set(`${group} ${topic}`, (this.reported.get(`${group} ${topic}`) ?? 0) + count);
+      if (level === 'warn' || group === '') this.reported.set(`${group} ${topic}`, (this.reported.get(`${group} ${topic}`) ?? 0) + count);
     };
     return { log };
   }

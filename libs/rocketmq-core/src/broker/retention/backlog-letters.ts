@@ -52,10 +52,8 @@ export class BacklogLetters {
     let room = this.options.store.segmentSize * SMALL_SHARE;
     const sized = [];
     for (const backlog of bySubscription(backlogs.filter(({ topic }) => !isCopiedForwardTopic(topic)))) {
-      let size = backlog.count * LETTER_OVERHEAD;
-      for (const queue of size > room ? [] : backlog.queues)
-        for await (const entries of this.scan.entriesOf(queue)) for (const entry of entries) size += entry.size;
-      sized.push({ ...backlog, size });
+      const overhead = backlog.count * LETTER_OVERHEAD;
+      if (overhead <= room) sized.push({ ...backlog, size: overhead + (await this.sizeOf(backlog.queues)) });
     }
     return sized.sort((a, b) => a.size - b.size).filter(({ size }) => (room -= size) >= 0);
   }
@@ -75,6 +73,12 @@ export class BacklogLetters {
     const text = `the disk is nearly full, so retention has made dead letters of ${messagesOf(backlog)} that the group ${group} had not consumed`;
     logger.log('warn', `${text}: start its consumers, and resend them`, { group, topic, count });
     return true;
+  }
+
+  private async sizeOf(queues: readonly QueueBacklog[]): Promise<number> {
+    let size = 0;
+    for (const queue of queues) for await (const entries of this.scan.entriesOf(queue)) for (const entry of entries) size += entry.size;
+    return size;
   }
 
   private async convertQueue(backlog: QueueBacklog, signal: AbortSignal): Promise<void> {

@@ -109,14 +109,20 @@ export class PendingMessages implements MessageHolder {
 
   /** A failure concerns only its own queue. A slave only gives up what it has no room for. @returns false if a queue has to be tried again */
   async copyForward(log: ExpiringLog): Promise<boolean> {
-    const { reader, logger, clock, isMaster } = this.options;
-    const { physicalEnd, isUrgent, signal } = log;
+    const { isMaster } = this.options;
     this.givenUp = new Set();
-    if (!isMaster && !isUrgent) return true;
+    if (!isMaster && !log.isUrgent) return true;
     const { holders, excess } = await this.survey(log);
-    if (isUrgent) this.givenUp = excess;
-    if (!isMaster) return true;
-    const sizes = new Map(holders.map((holder) => [keyOf(holder), holder.size]));
+    if (log.isUrgent) this.givenUp = excess;
+    return !isMaster || this.copyAll(log, new Map(holders.map((holder) => [keyOf(holder), holder.size])), excess);
+  }
+
+  private async copyAll(
+    { physicalEnd, isUrgent, signal }: ExpiringLog,
+    sizes: ReadonlyMap<string, number>,
+    excess: ReadonlySet<string>,
+  ): Promise<boolean> {
+    const { reader, logger, clock } = this.options;
     const scan = new OwedScan(reader, physicalEnd, signal);
     let isDone = true;
     for (const expiring of await this.expiringQueues(scan)) {
@@ -185,7 +191,6 @@ export class PendingMessages implements MessageHolder {
 
   private async countPending(expiring: Expiring, scan: OwedScan): Promise<number> {
     const queue = await this.read(expiring, scan);
-    if (isDlqTopic(expiring.topic)) return lengthOf(queue.candidatesIn(expiring.offsets));
     let count = 0;
     for (const pending = this.pendingIn(queue, expiring.offsets, scan); (await pending.next()).done !== true;) count += 1;
     return count;

@@ -1,0 +1,192 @@
+import { bySql, type PushConsumerOptions } from '../../src/client/index.js';
+import * as protocol from '../../src/protocol/index.js';
+import { type Member, settled } from './classic-set.js';
+import {
+  backlogs,
+  bodiesOf,
+  client,
+  consume,
+  deletesBefore,
+  expireAll,
+  expireUntil,
+  failOrders,
+  fill,
+  firstOffset,
+  HOUR_MS,
+  letters,
+  listen,
+  logged,
+  master,
+  modes,
+  producer,
+  promote,
+  range,
+  sendOrders,
+  set,
+  start,
+  subscriptions,
+} from './waiting-bed.js';
+
+afterEach(() => set.close());
+
+describe('the backlog of a stopped group', () => {
+  const backlog = { group: 'billing', topic: 'orders', count: 3 };
+
+  async function stopWithBacklog(options: Partial<PushConsumerOptions> = {}, size = 0): Promise<number> {
+    await sendOrders(['0']);
+    await consume('billing', 'orders', ['0'], options);
+    await sendOrders(range(3, 1).map((body) => body.padEnd(size)));
+    return fill();
+  }
+
+  const position = { consumerGroup: 'billing', topic: 'orders', queueId: 0 };
+  const hasCopiedOffset = ({ caller }: Member) =>
+    settled(async () => expect((await caller.call(protocol.QueryConsumerOffset, position)).header.offset).toBe(1));
+
+  it.each(modes)('keeps its file on master and slave until it is consumed by %s', async (loadBalancing) => {
+    await start();
+    const slave = await set.addSlave(master);
+    const end = await stopWithBacklog({ loadBalancing });
+    await hasCopiedOffset(slave);
+    for (const member of [master, slave]) {
+      await expireUntil(member, async () => expect(await backlogs('keptBacklogs', member)).toEqual([backlog]));
+      expect(firstOffset(member)).toBe(0);
+    }
+    expect(logged(master, 'expired files are kept')).toEqual([expect.stringContaining('that the group billing has not consumed')]);
+    await consume('billing', 'orders', range(3, 1), { loadBalancing });
+    for (const member of [master, slave]) await deletesBefore(end, member);
+    await settled(async () => expect([await backlogs('keptBacklogs'), await backlogs('expiredBacklogs')]).toEqual([[], []]));
+  });
+
+  it.each(modes)(
+    'becomes dead letters on a nearly full disk if it is small, and is then resent to a group that reads by %s',
+    async (loadBalancing) => {
+      await start();
+      const slave = await set.addSlave(master);
+      const end = await stopWithBacklog({ loadBalancing });
+      await hasCopiedOffset(slave);
+      set.files.usedShare = 0.86;
+      for (const member of [master, slave]) await deletesBefore(end, member);
+      const reason = protocol.DefaultReason.DISK_FULL;
+      expect(await letters()).toMatchObject(range(3).map(() => ({ reason, originTopic: 'orders', state: 'pending' })));
+      expect([await backlogs('expiredBacklogs'), await backlogs('expiredBacklogs', slave)]).toEqual([[], []]);
+      const { consumer, receives } = await listen('billing', 'orders', { loadBalancing });
+      await client.deadLetters().redrive('billing');
+      await receives(range(3, 1));
+      await consumer.shutdown();
+    },
+  );
+
+  it.each([
+    ['tag', 'rare'],
+    ['SQL', bySql("TAGS = 'rare'")],
+  ])('consists of the messages that its filter by %s admits', async (_, expression) => {
+    await start({ enablePropertyFilter: true });
+    await sendOrders(['filtered']);
+    const reader = client.litePullConsumer({ group: 'billing', autoCommit: false });
+    await reader.subscribe('orders', expression);
+    await reader.start();
+    await settled(async () => expect(await subscriptions()).toEqual(['billing orders active']));
+    await expireAll();
+    await reader.shutdown();
+    for (const tags of ['common', 'rare', 'common']) await producer.send({ topic: 'orders', tags, body: tags });
+    const end = await fill();
+    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([{ ...backlog, count: 1 }]));
+    set.files.usedShare = 0.86;
+    await deletesBefore(end);
+    expect([bodiesOf(await letters()), await backlogs('expiredBacklogs')]).toEqual([['rare'], []]);
+  });
+
+  it('is deleted on a nearly full disk if it is large, which is reported after a restart too', async () => {
+    await start();
+    const end = await stopWithBacklog({}, 10_000);
+    set.files.usedShare = 0.84;
+    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([backlog]));
+    set.files.usedShare = 0.86;
+    await deletesBefore(end);
+    expect((await master.caller.send('orders', 'new')).code).toBe(0);
+    await master.runAs('ASYNC_MASTER');
+    expect(await backlogs('expiredBacklogs')).toMatchObject([backlog]);
+  });
+
+  it('gives way before the next file would use up the ample space', async () => {
+    await start({ diskSpaceAmpleSize: 1e7 });
+    const end = await stopWithBacklog();
+    set.files.usedShare = 0.98;
+    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([backlog]));
+    set.files.usedShare = 0.99 - 1e-5;
+    await deletesBefore(end);
+    expect((await master.caller.send('orders', 'new')).code).toBe(0);
+  });
+
+  it('keeps nothing after its group has been deleted', async () => {
+    await start();
+    const end = await stopWithBacklog();
+    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([backlog]));
+    await master.caller.call(protocol.DeleteSubscriptiongroup, { groupName: 'billing' });
+    await deletesBefore(end);
+    expect(await backlogs('expiredBacklogs')).toEqual([]);
+  });
+
+  it('stays on master and slave in a topic that the running group has dropped, until the subscription is removed', async () => {
+    await start();
+    const slave = await set.addSlave(master);
+    const end = await stopWithBacklog();
+    await hasCopiedOffset(slave);
+    await listen('billing', 'Traffic');
+    await settled(async () => expect(await subscriptions()).toEqual(['billing orders dropped', 'billing Traffic active']));
+    for (const member of [master, slave])
+      await expireUntil(member, async () => expect(await backlogs('keptBacklogs', member)).toEqual([backlog]));
+    const admin = client.admin();
+    await expect(admin.subscriptions.remove('billing', 'Traffic')).rejects.toThrow('stop it first');
+    expect([await admin.subscriptions.remove('billing', 'orders'), await admin.subscriptions.remove('billing', 'orders')]).toEqual([
+      3,
+      undefined,
+    ]);
+    for (const member of [master, slave]) await deletesBefore(end, member);
+    expect(await backlogs('expiredBacklogs')).toEqual([]);
+  });
+
+  it('begins with a heartbeat that precedes the topic, and outlasts a change of the settings and a promotion', async () => {
+    await start();
+    const slave = await set.addSlave(master);
+    const { consumer } = await listen('billing', 'refunds');
+    await settled(async () => expect(await subscriptions()).toEqual(['billing refunds active']));
+    await consumer.shutdown();
+    await client.admin().groups.put({ groupName: 'billing', retryMaxTimes: 3 }, 'all');
+    await settled(async () =>
+      expect(await client.admin().groups.config('billing', slave.broker.address)).toMatchObject({ retryMaxTimes: 3 }),
+    );
+    await producer.send({ topic: 'refunds', body: 'refund' });
+    await fill();
+    const kept = [{ group: 'billing', topic: 'refunds', count: 1 }];
+    await expireUntil(slave, async () => expect(await backlogs('keptBacklogs', slave)).toEqual(kept));
+    await promote(slave);
+    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual(kept));
+    await consume('billing', 'refunds', ['refund']);
+  });
+
+  it('includes a dead letter that was resent to it', async () => {
+    await start();
+    await failOrders(['0']);
+    await client.deadLetters().redrive('billing');
+    await fill();
+    const kept = [{ group: 'billing', topic: protocol.retryTopic('billing'), count: 1 }];
+    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual(kept));
+    await consume('billing', 'orders', ['0']);
+  });
+});
+
+describe('a topic without a subscription', () => {
+  it('expires with a line in the log, and is listed for three days', async () => {
+    await start();
+    for (let round = 0; round < 2; round += 1) {
+      await sendOrders(range(2));
+      await expireAll();
+    }
+    expect(await backlogs('unsubscribedTopics')).toContainEqual(expect.objectContaining({ topic: 'orders', count: 4 }));
+    expect(logged(master, 'retention has deleted 2 messages of the topic orders')).toHaveLength(2);
+    set.clock.aheadMs = 73 * HOUR_MS;
+    expect([await backlogs('unsubscribedTopics'), await backlogs('expiredBacklogs')]).toEqual([[], []]);
+  });
+});
