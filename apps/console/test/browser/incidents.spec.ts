@@ -42,6 +42,20 @@ afterAll(async () => {
 });
 
 describe('the console in an incident', () => {
+  it('removes the subscription to a topic that a group no longer reads', async () => {
+    await traffic.createTopic('returns');
+    await (await traffic.consume('claims', { returns: '*' })).shutdown();
+    await traffic.send('returns', numbered('return', 2));
+    await open(1280, 1100);
+    await viewer.open('groups?group=claims');
+    await viewer.rows('Topics without a consumer', /returns2/).waitFor();
+    await viewer.click('Unsubscribe');
+    await viewer.sees('Unconsumed messages: 2');
+    await viewer.screenshot('unsubscribe');
+    await viewer.submit();
+    expect((await traffic.admin.subscriptions.list({ group: 'claims' })).items).toEqual([]);
+  });
+
   it('shows a blocking message once, with the limit of its listener and the whole member, at the width of a laptop', async () => {
     await traffic.createTopic('parcels');
     await traffic.send('parcels', numbered('parcel', 2));
