@@ -32,7 +32,7 @@ function comparisons(app, source, bare) {
     ['`dataSource.transaction` without a send to the same without the module', placing(source), placing(bare)],
     ['`dataSource.transaction` with a send to `database.transaction`', placing(source, plain), placing(database, plain)],
     ['The same with a sharding key', placing(source, keyed), placing(database, keyed)],
-    ['A send behind the outbox to one in `database.transaction`', keyed, (id) => database.transaction(() => keyed(id))],
+    ['A send with a key to a topic of the outbox to one in `database.transaction`', keyed, (id) => database.transaction(() => keyed(id))],
     ['A send with a key to another topic to one in `database.outside`', (id) => send('direct', id), atOnce('direct')],
   ];
 }

@@ -5,6 +5,7 @@ import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 const KEYS = {
   delivery: Symbol.for('nest-rocketmq.delivery-scope'),
   send: Symbol.for('nest-rocketmq.send-scope'),
+  savepoint: Symbol.for('nest-rocketmq.savepoint-scope'),
   store: Symbol.for('nest-rocketmq.store-scope'),
   databases: Symbol.for('nest-rocketmq.database-scopes'),
 };

@@ -1,4 +1,5 @@
 import type { Instruments, MeasuredCall, MeasuredDelivery, MeasuredSend } from '../telemetry/measurement.js';
+import type { WithdrawalReport } from '../telemetry/send-hooks.js';
 
 export interface Metric<Registry> {
   readonly name: string;
@@ -34,6 +35,7 @@ export class PrometheusInstruments<Registry> implements Instruments {
   private readonly duplicates: { inc(labels: Labels): void };
   private readonly calls: { observe(labels: Labels, value: number): void };
   private readonly messages: { inc(labels: Labels, value: number): void };
+  private readonly withdrawals: { inc(labels: Labels, value: number): void };
   private readonly sends: { observe(labels: Labels, value: number): void };
 
   /** @param metric describes a metric of the registry in use */
@@ -55,6 +57,9 @@ export class PrometheusInstruments<Registry> implements Instruments {
       buckets: [...buckets],
     });
     this.messages = new Counter(metric('rocketmq_sent_messages_total', 'Messages submitted for sending, by result', send));
+    this.withdrawals = new Counter(
+      metric('rocketmq_outbox_withdrawn_messages_total', 'Messages withdrawn by a rollback', ['connection', 'topic']),
+    );
     this.sends = new Histogram({
       ...metric('rocketmq_send_duration_seconds', 'Duration of send calls; for requests, the time until the reply', send),
       buckets: [...buckets],
@@ -75,6 +80,11 @@ export class PrometheusInstruments<Registry> implements Instruments {
 
   sent(send: MeasuredSend, messageCount: number): void {
     this.messages.inc(labelsOf(send), messageCount);
+  }
+
+  /** @internal */
+  withdrawn({ connection, topic, count }: WithdrawalReport): void {
+    this.withdrawals.inc({ connection, topic }, count);
   }
 
   sending(send: MeasuredSend, durationSec: number): void {

@@ -6,6 +6,8 @@ export interface OutboxBacklog {
   readonly waiting: number;
   /** Messages that were refused for good. They stay in the table until the application retries or discards them. */
   readonly failed: number;
+  /** Messages that are held back because their transaction is in doubt, if there are any. They do not count as failed. */
+  readonly doubtful?: number;
   /** Messages whose delay is still too long for the broker, if there are any. They do not count as waiting. */
   readonly held?: number;
   /** Messages for another cluster or namespace that no relay has sent for a minute, if there are any. */

@@ -25,6 +25,7 @@ function recorder() {
       lines.push([name, ...about]);
   const measurement = new Measurement({
     delivered: note('delivered'),
+    withdrawn: note('withdrawn'),
     skipped: note('skipped'),
     called: note('called'),
     sent: note('sent'),

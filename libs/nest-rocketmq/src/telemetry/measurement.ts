@@ -2,7 +2,7 @@ import type { DeliveryEnd, Fate, RequestEnd } from '../listener/outcome-table.js
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import { failureOf, isLastOfCall, type DeliveryObserver, type DeliveryReport, type DuplicateReport } from './delivery-observer.js';
 import { errorTypeOf } from '../common/errors.js';
-import type { SendKind, SendObserver, SendReport } from './send-hooks.js';
+import type { SendKind, SendObserver, SendReport, WithdrawalReport } from './send-hooks.js';
 
 /** One call of a listener. For a batch the topic is that of the first message. */
 export interface MeasuredCall {
@@ -42,6 +42,8 @@ export interface Instruments {
   sent(send: MeasuredSend, messageCount: number): void;
   /** Records the duration of a sending call in seconds. */
   sending(send: MeasuredSend, durationSec: number): void;
+  /** Counts messages that a rollback has withdrawn. @internal */
+  withdrawn(report: WithdrawalReport): void;
 }
 
 const listenerOf = (context: RocketMQContext) => ({
@@ -71,6 +73,11 @@ export class Measurement implements DeliveryObserver, SendObserver {
 
   duplicateSkipped({ context, differs }: DuplicateReport): void {
     this.instruments.skipped({ ...listenerOf(context), topic: context.getTopic(), failure: undefined }, differs);
+  }
+
+  /** @internal */
+  withdrawn(report: WithdrawalReport): void {
+    this.instruments.withdrawn(report);
   }
 
   sent({ connection, kind, topic, errors, durationMs }: SendReport): void {

@@ -1,6 +1,7 @@
 import type { Instruments, MeasuredCall, MeasuredDelivery, MeasuredSend } from './measurement.js';
 import { Messaging, operationAttributes, CONNECTION_NAME, PREFIX } from './messaging-attributes.js';
 import { METER, type MeteredAttributes, type MetricCounter, type MetricHistogram, type MetricsApi } from './metrics-api.js';
+import type { WithdrawalReport } from './send-hooks.js';
 
 /** Histogram boundaries for durations in seconds, as the conventions recommend. */
 const BOUNDARIES = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10];
@@ -13,6 +14,7 @@ export class MeterInstruments implements Instruments {
   private readonly processDuration: MetricHistogram;
   private readonly fates: MetricCounter;
   private readonly duplicates: MetricCounter;
+  private readonly withdrawals: MetricCounter;
 
   constructor({ metrics }: MetricsApi) {
     const meter = metrics.getMeter(METER);
@@ -27,6 +29,7 @@ export class MeterInstruments implements Instruments {
     );
     this.processDuration = histogram('messaging.process.duration', 'Duration of listener calls');
     this.fates = counter(`${PREFIX}.listener.messages`, 'Delivered messages, by outcome');
+    this.withdrawals = counter(`${PREFIX}.outbox.withdrawn`, 'Messages withdrawn by a rollback');
     this.duplicates = counter(`${PREFIX}.listener.duplicates`, 'Messages skipped by idempotent listeners');
   }
 
@@ -46,6 +49,11 @@ export class MeterInstruments implements Instruments {
 
   sent(send: MeasuredSend, messageCount: number): void {
     this.sentMessages.add(messageCount, ofSend(send));
+  }
+
+  /** @internal */
+  withdrawn({ connection, topic, count }: WithdrawalReport): void {
+    this.withdrawals.add(count, ofSend({ connection, topic, kind: 'send', failure: undefined }));
   }
 
   sending(send: MeasuredSend, durationSec: number): void {

@@ -1,7 +1,7 @@
 import type { RocketMQContext } from '../listener/rocketmq.context.js';
 import type { DeliveryObserver, DeliveryReport, DuplicateReport } from './delivery-observer.js';
 import type { Guard } from './guard.js';
-import type { SendObserver, SendReport } from './send-hooks.js';
+import type { SendObserver, SendReport, WithdrawalReport } from './send-hooks.js';
 
 /** Observes the sends and the listener calls of a connection. */
 export interface Observer extends DeliveryObserver, SendObserver {}
@@ -45,6 +45,11 @@ export class Observers {
   /** @internal */
   endedWithoutReport(context: RocketMQContext): void {
     for (const observer of this.all) this.guard(() => observer.endedWithoutReport?.(context));
+  }
+
+  /** @internal */
+  withdrawn(report: WithdrawalReport): void {
+    for (const observer of this.all) this.guard(() => observer.withdrawn?.(report));
   }
 
   sent(report: SendReport): void {

@@ -32,6 +32,13 @@ export const outboxGauges = [
     read: reading(({ failed }) => failed),
   },
   {
+    name: 'doubtful',
+    unit: '{message}',
+    suffix: 'messages',
+    description: 'Messages that the outbox holds back because their transaction is in doubt',
+    read: reading(({ doubtful = 0 }) => doubtful),
+  },
+  {
     name: 'stranded',
     unit: '{message}',
     suffix: 'messages',

@@ -40,10 +40,19 @@ export interface SendReport {
   readonly durationMs: number;
 }
 
+/** The messages for one topic that one transaction has rolled back. @internal */
+export interface WithdrawalReport {
+  readonly connection: string;
+  readonly topic: string;
+  readonly count: number;
+}
+
 /** Observes every send, inside the interceptors. */
 export interface SendObserver {
   /** Called once for each call. An error is only logged. */
   sent?(report: SendReport): void;
+  /** @internal */
+  withdrawn?(report: WithdrawalReport): void;
 }
 
 /**

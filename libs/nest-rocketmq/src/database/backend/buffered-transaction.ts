@@ -6,7 +6,7 @@ import { TransactionEndedError } from '../../common/errors.js';
 import type { OutboxMessage } from '../outbox/outbox-store.js';
 import { logHookError, type EndHook } from '../unit-of-work/end-hooks.js';
 import { OpenTransaction } from '../unit-of-work/open-transaction.js';
-import { sequenceAssigner } from '../unit-of-work/unit-of-work.js';
+import { KEPT, sequenceAssigner, type Fate } from '../unit-of-work/unit-of-work.js';
 
 /** A transaction, or an inner transaction within it. */
 export interface BufferedLevel<Transaction = BufferedTransaction> {
@@ -57,6 +57,16 @@ export abstract class BufferedUnitOfWork<Level extends BufferedLevel> {
 
   get managed(): Level['transaction'] | undefined {
     return this.open?.transaction;
+  }
+
+  fate(): Fate {
+    const { open } = this;
+    if (open?.parent === undefined) return KEPT;
+    return {
+      get isUndone() {
+        return !isKept(open);
+      },
+    };
   }
 
   async outside<T>(work: () => PromiseLike<T>): Promise<T> {

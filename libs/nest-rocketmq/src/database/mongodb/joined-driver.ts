@@ -5,7 +5,7 @@ import { DatabaseScope } from '../../common/async-storages.js';
 import { bindMethods } from '../../common/proxies.js';
 import type { OpenedMongo } from './adapters.js';
 import { DIRECT, TESTED_DRIVERS, type Document, type Session } from './driver.js';
-import { endFollowed, noteUse, watchByHand, watchCallback } from './application-sessions.js';
+import { endFollowed, noteOperation, noteUse, watchByHand, watchCallback } from './application-sessions.js';
 import type { MongoScope, MongoTransaction, Operation } from './mongo-transaction.js';
 
 /** Each method with the position of its options. Others, such as createIndex, watch and estimatedDocumentCount, stay outside. */
@@ -152,6 +152,7 @@ function openCursor(call: Call, operation: Operation, observe: (run: Step) => Pr
 const operating = (method: string, kind: Operation['kind']) => (call: Call) => {
   const { self, args, options, transaction } = call;
   const observer = clientOf(self)[OBSERVER];
+  noteOperation(options?.session, kind === 'write' || kind === 'bulk');
   if (transaction === undefined && observer === undefined) return call.proceed();
   if (Boolean(options?.explain) || options?.tailable === true) return alone(call);
   const operation = { method, kind, args, namespace: self.namespace, session: (options?.session ?? undefined) as Session | undefined };

@@ -14,8 +14,9 @@ import type { OutboxState, StoreDatabase, SupervisedStore } from '../../supervis
 import { logHookError } from '../unit-of-work/end-hooks.js';
 import type { ApplicationTransaction } from '../unit-of-work/application-transaction.js';
 import { watchOf } from '../unit-of-work/transaction-watch.js';
+import { CONNECTION_TIMEOUT_MS } from '../unit-of-work/unit-of-work.js';
 import type { OpenedMongo } from './adapters.js';
-import { DIRECT, type Session } from './driver.js';
+import { DIRECT, type Document, type Session } from './driver.js';
 import { joinDriver, joinObstacle, keepOpen, ownerOf } from './joined-driver.js';
 import { MongoCollections, type CollectionNames } from './mongo-collections.js';
 import { MongoKeys } from './mongo-keys.js';
@@ -84,12 +85,12 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
       marks,
       relay,
     });
-    const parts = { destinations: this.destinations, transactionOf: ownerOf, topics: this.sends.topics };
+    const parts = { destinations: this.destinations, transactionOf: ownerOf, topics: this.sends.topics, limit: this.sends.limit };
     this.outbox = new RocketMQOutbox<unknown>(connection, this, keepOpen, parts);
     const stop = watchOf(opened.client).add({
       hookParts: { clock: server.clock, waitMaxMs: options.connectionTimeoutMs, onError: logHookError },
       isManaged: () => transactions.managed !== undefined,
-      follow: (followed) => this.sends.following(followed, this.follow(followed)),
+      follow: (followed) => this.sends.following(followed, () => this.follow(followed)),
     });
     connection.stores.addTask({ start: () => undefined, stop: () => Promise.resolve(stop()) });
   }
@@ -113,7 +114,10 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
     if (owner !== undefined) return owner.add(session as Session, messages, sequence);
     await this.server.ready();
     assertInTransaction(session);
-    await this.rows.insert(messages, { [DIRECT]: true, session, readPreference: 'primary' }, false);
+    // The error keeps its labels, by which `withTransaction` decides whether to run again.
+    const insert = ({ signal }: Document) =>
+      this.rows.insert(messages, { [DIRECT]: true, session, readPreference: 'primary', signal }, false);
+    await this.server.bounded(insert, CONNECTION_TIMEOUT_MS);
     this.rows.events.emit('append');
   }
 
@@ -123,7 +127,7 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
   }
 
   purge(): Promise<unknown> {
-    return this.decisions.purge();
+    return this.decisions.purge().then(() => this.rows.purgeDoubtful());
   }
 
   joins(): boolean {

@@ -8,7 +8,8 @@ import { within } from 'rocketmq-core/internal/runtime';
 import { dateAfter, inMs, literal, updateAndGet, type Collection, type Document } from './driver.js';
 import { CODES, hasCode, TransactionConflictError } from './mongo-errors.js';
 import { pauseAfter, type MongoRunner } from './mongo-runner.js';
-import { coalesced, type MongoServer } from './mongo-server.js';
+import { coalesced } from '../outbox/coalesced.js';
+import { type MongoServer } from './mongo-server.js';
 
 const ID_LENGTH_MAX = 512;
 /** With this limit, the pauses between the repeats of a call outlast the locks of a killed process. */

@@ -7,6 +7,8 @@ import { OutboxEvents } from '../outbox/outbox-events.js';
 import { outboxStateOf, OVERDUE_SECONDS, type OutboxCounts } from '../outbox/outbox-state.js';
 import {
   BATCH_KEY_PREFIX,
+  DOUBT_PREFIX,
+  DOUBT_TTL_SECONDS,
   type FailedOutboxPage,
   type OutboxAttributes,
   type OutboxMessage,
@@ -17,8 +19,10 @@ import type { BatchStore, RowsLease } from '../outbox/relay-store.js';
 import type { OutboxScope, OutboxState } from '../../supervision/supervised-store.js';
 import { UPKEEP_TIMEOUT_MS } from '../unit-of-work/unit-of-work.js';
 import { inMs, updateAndGet, type Document, type Session } from './driver.js';
+import { CODES, hasCode } from './mongo-errors.js';
 import { isOwn, MongoRelayRows, ownRows, type OutboxParts } from './mongo-relay-rows.js';
-import { coalesced, LOCAL } from './mongo-server.js';
+import { coalesced } from '../outbox/coalesced.js';
+import { LOCAL } from './mongo-server.js';
 
 /** Two relays at once cause only duplicates, because each sends a key from its oldest row. A lock in a transaction would outlast a killed relay by far. */
 const LEASE_MS = 15_000;
@@ -125,6 +129,7 @@ export class MongoOutbox implements BatchStore, OutboxUpkeep {
   async backlog(scope: OutboxScope): Promise<OutboxState> {
     const { server, rows } = this.parts;
     const tried = { $gt: ['$lastError', null] };
+    const doubted = { $regexMatch: { input: '$lastError', regex: `^${DOUBT_PREFIX}` } };
     const isDue = { $or: [{ $gt: ['$position', 0] }, { $lt: ['$position', heldDueBelow(scope.nowMs)] }, tried] };
     const [own, age] = [isOwn(scope), { $subtract: ['$$NOW', '$addedAt'] }];
     const [due, old] = [{ $and: [{ $not: '$isFailed' }, isDue] }, { $gt: [age, OVERDUE_SECONDS * 1000] }];
@@ -133,14 +138,17 @@ export class MongoOutbox implements BatchStore, OutboxUpkeep {
       _id: null,
       waiting: { $sum: where(1, own, due) },
       held: { $sum: where(1, own, { $not: '$isFailed' }, { $not: isDue }) },
-      failed: { $sum: where(1, own, '$isFailed') },
+      failed: { $sum: where(1, own, '$isFailed', { $not: doubted }) },
+      doubtful: { $sum: where(1, own, '$isFailed', doubted) },
       stuck: { $sum: where(1, old, own, due, tried) },
       stranded: { $sum: where(1, old, { $not: own }, due) },
       strandedFor: { $min: where({ $first: '$destinations' }, old, { $not: own }, due) },
       oldestAgeMs: { $max: where(age, own, due) },
     };
     const [counts] = await server.run((options) => rows.aggregate<OutboxCounts>([{ $group }], options).toArray(), UPKEEP_TIMEOUT_MS);
-    return outboxStateOf(counts ?? { waiting: 0, held: 0, failed: 0, stuck: 0, stranded: 0, strandedFor: null, oldestAgeMs: null });
+    return outboxStateOf(
+      counts ?? { waiting: 0, held: 0, failed: 0, doubtful: 0, stuck: 0, stranded: 0, strandedFor: null, oldestAgeMs: null },
+    );
   }
 
   async listFailed(scope: OutboxScope, limit: number, after = HELD_FIRST): Promise<FailedOutboxPage> {
@@ -148,9 +156,42 @@ export class MongoOutbox implements BatchStore, OutboxUpkeep {
     const page = { sort: { position: 1 }, limit: limit + 1, projection: { body: 0 } };
     const rows = await this.parts.server.run((options) => this.parts.rows.find(filter, { ...options, ...page }).toArray());
     const messages = rows.slice(0, limit).map(({ _id: id, topic, orderingKey, shardingKey = orderingKey, failedAt, ...row }) => {
-      return { id, topic, shardingKey, failedAt, error: row.lastError ?? '', attributes: JSON.parse(row.attributes) as OutboxAttributes };
+      const [error, attributes] = [row.lastError ?? '', JSON.parse(row.attributes) as OutboxAttributes];
+      return { id, topic, shardingKey, failedAt, error, attributes, ...(error.startsWith(DOUBT_PREFIX) && { isDoubtful: true }) };
     });
     return { messages, next: rows.length > limit ? String(rows[limit - 1]?.position) : undefined };
+  }
+
+  async addFailed(messages: readonly OutboxMessage[], lastError: string): Promise<void> {
+    const { server, rows } = this.parts;
+    if (messages.length === 0) return;
+    const [{ firsts, addedAt }, caller] = await this.draw(messages.length);
+    const failure = { isFailed: true, failedAt: addedAt, addedAt, lastError };
+    const documents = messages.map((message, at) => ({ ...rowOf(message), ...failure, position: Number(firsts[caller]) + at }));
+    // The insert is repeated if its connection was lost.
+    const insert = (options: Document) =>
+      rows
+        .insertMany(documents, { ...options, ordered: false })
+        .catch((error: Error) => hasCode(error, CODES.duplicateKey) || Promise.reject(error));
+    await server.run(insert);
+  }
+
+  async loadFailed(_scope: OutboxScope, $in: readonly string[]): Promise<OutboxMessage[]> {
+    const { server, rows } = this.parts;
+    const found = await server.run((options) => rows.find({ _id: { $in }, isFailed: true }, options).toArray());
+    return found.map(({ _id: id, topic, orderingKey, body, attributes }) => {
+      return { id, topic, orderingKey, body, attributes: JSON.parse(attributes) as OutboxAttributes };
+    });
+  }
+
+  purgeDoubtful(): Promise<unknown> {
+    const { server, rows } = this.parts;
+    const filter = {
+      isFailed: true,
+      lastError: { $regex: `^${DOUBT_PREFIX}` },
+      $expr: { $lt: ['$failedAt', inMs(-DOUBT_TTL_SECONDS * 1000)] },
+    };
+    return server.run((options) => rows.deleteMany(filter, options), UPKEEP_TIMEOUT_MS);
   }
 
   resolve(scope: OutboxScope, ids: readonly string[], action: 'retry' | 'discard', topic?: string): Promise<number> {

@@ -1,4 +1,4 @@
-import { coalesced } from './mongo-server.js';
+import { coalesced } from '../outbox/coalesced.js';
 
 describe('coalesced commands', () => {
   it('gives a caller that arrives during a command the result of a later one, even if the first fails', async () => {

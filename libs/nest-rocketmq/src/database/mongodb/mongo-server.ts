@@ -3,6 +3,7 @@ import { SystemClock, within } from 'rocketmq-core/internal/runtime';
 import { StoreConfigurationError } from '../../common/errors.js';
 import { causeText, DatabaseUnavailableError, markNoSession } from '../../supervision/driver-errors.js';
 import { untraced } from '../../telemetry/untraced.js';
+import { coalesced } from '../outbox/coalesced.js';
 import { DIRECT, type Client, type Collection, type Document, type Session } from './driver.js';
 import { CODES, hasCode, isMongoOutage } from './mongo-errors.js';
 
@@ -26,25 +27,6 @@ const STANDALONE =
   'To turn it into a replica set of one, restart mongod with --replSet rs0 (and with --keyFile if it requires a login), run rs.initiate() once in mongosh, ' +
   'and add directConnection=true to the connection string';
 const UNINITIATED = 'the server does not belong to a replica set yet. If the set is new, run rs.initiate() once in mongosh';
-
-/** Runs one command at a time for all callers that have arrived since the previous one began. Each caller gets the result and its own index. */
-export function coalesced<Item, Result>(run: (items: Item[]) => Promise<Result>): (item: Item) => Promise<[Result, number]> {
-  let previous: Promise<unknown> = Promise.resolve();
-  let next: { readonly items: Item[]; readonly result: Promise<Result> } | undefined;
-  return (item) => {
-    if (next === undefined) {
-      const items: Item[] = [];
-      const result = previous.then(() => {
-        next = undefined;
-        return run(items);
-      });
-      next = { items, result };
-      previous = result.catch(() => undefined);
-    }
-    const at = next.items.push(item) - 1;
-    return next.result.then((result) => [result, at]);
-  };
-}
 
 /** Runs the module's own commands, and knows whether the deployment can run a transaction. */
 export class MongoServer {
@@ -173,7 +155,7 @@ export class MongoServer {
   }
 
   /** The signal makes the driver close the connection. Its option `timeoutMS` would do the same, but has no effect in version 7.10. */
-  private async bounded<T>(commands: (options: Document) => Promise<T>, timeoutMs: number): Promise<T> {
+  async bounded<T>(commands: (options: Document) => Promise<T>, timeoutMs: number): Promise<T> {
     const stop = new AbortController();
     const answer = untraced(() => commands({ ...DURABLE, signal: stop.signal }));
     return within(answer, { clock: this.clock, timeoutMs, TimeoutError: DatabaseUnavailableError }).catch((error: unknown) => {

@@ -7,6 +7,8 @@ import type { ManagedScope, SendScope } from '../../connection/send-scope.js';
 import { isRolledBack, joinRefusal } from '../../common/errors.js';
 import { listenerWarnings } from '../../listener/listener-warnings.js';
 import { messageIdOf } from '../../listener/message-ids.js';
+import type { BrokerLimit } from './broker-limit.js';
+import type { Withdrawals } from './withdrawals.js';
 import type { Destinations } from './destinations.js';
 import { withExcusedRejection } from '../../common/excused-rejection.js';
 import type { OrderedSends } from './ordered-sends.js';
@@ -23,12 +25,17 @@ export interface Outbox {
   append(transaction: unknown, ...call: Parameters<Append>): Promise<void>;
 }
 
+/** What a send needs from its transaction. */
+export type SendTarget = Pick<OpenTransaction, 'status' | 'route' | 'keepOpen' | 'assertOpen' | 'fail'>;
+
 interface Parts {
   readonly connection: RocketMQConnection;
   readonly destinations: Destinations;
   readonly transactions: UnitOfWork;
   readonly outbox: Outbox;
-  /** Undefined in the stand-in database, whose commits wait for the relay. */
+  /** The stand-in database has none of the following parts. Its commits wait for the relay. */
+  readonly withdrawals?: Withdrawals;
+  readonly limit?: BrokerLimit;
   readonly topics?: OrderedTopics;
   readonly ordered?: OrderedSends | undefined;
 }
@@ -39,12 +46,12 @@ const REMEDY = 'send the message in database.afterCommit(), or in database.outsi
 const SELECTOR = `a send with a selector cannot join the transaction, because the outbox cannot store a function. Use shardingKey, or ${REMEDY}`;
 
 /** Delays the commit. A send that is refused because its inner transaction has rolled back does not fail the outer one. */
-async function hold<T>(transaction: OpenTransaction, send: Promise<T>): Promise<T> {
+async function hold<T>(transaction: SendTarget, send: Promise<T>): Promise<T> {
   await transaction.keepOpen(send.catch((error: unknown) => (isRolledBack(error) ? undefined : send)));
   return send;
 }
 
-function refuse(transaction: OpenTransaction | undefined, text: string): never {
+function refuse(transaction: SendTarget | undefined, text: string): never {
   const error = joinRefusal(text);
   transaction?.fail(error);
   throw error;
@@ -65,23 +72,36 @@ export class JoinedSends implements ManagedScope {
   }
 
   readonly join: SendScope['join'] = (...send) => {
-    const { managed, current } = this.parts.transactions;
-    if (managed === undefined) return send[2]();
-    return this.following(managed, (...call) => this.parts.outbox.append(managed.client ?? current, ...call)).join(...send);
+    const { managed } = this.parts.transactions;
+    return managed === undefined ? send[2]() : this.following(managed, this.appendTo(managed)).join(...send);
   };
+
+  /** @param managed the transaction of the calling code */
+  appendTo(managed: NonNullable<UnitOfWork['managed']>): Append {
+    const { transactions, outbox, withdrawals } = this.parts;
+    const { current } = transactions;
+    return async (messages, sequence) => {
+      await outbox.append(managed.client ?? current, messages, sequence);
+      withdrawals?.count(managed, transactions.fate(), messages);
+    };
+  }
+
+  reaches(sender: RocketMQConnection): boolean {
+    return this.parts.destinations.reaches(sender);
+  }
 
   refuse(text: string): void {
     refuse(this.parts.transactions.managed, text);
   }
 
   /** Returns the scope for the sends in one transaction. */
-  following(transaction: OpenTransaction, append: Append): SendScope {
+  following(transaction: SendTarget, append: Append): SendScope {
     const join: SendScope['join'] = (sender, joined, alone) => {
       const store = this.storeOf(transaction, append);
       if (transaction.status === 'failed') this.warn(DISCARDED);
       const write = async () => {
         transaction.assertOpen();
-        if (this.parts.destinations.reaches(sender)) return joined(store);
+        if (this.reaches(sender)) return joined(store);
         return refuse(
           transaction,
           `a send on the connection "${sender.name}" cannot join the transaction, because the outbox belongs to another cluster or namespace. ` +
@@ -102,11 +122,13 @@ export class JoinedSends implements ManagedScope {
   }
 
   /** Returns the store for the messages of one call. */
-  private storeOf(transaction: OpenTransaction, append: Append): StoreMessages {
+  private storeOf(transaction: SendTarget, append: Append): StoreMessages {
     const sequence = (this.lastSequence += 1);
     const add: StoreMessages['add'] = async (messages) => {
       if (messages.some(({ options }) => options.selector !== undefined)) refuse(transaction, SELECTOR);
       const rows = this.rowsOf(messages);
+      const checks = rows.flatMap((row) => this.parts.limit?.check(row) ?? []);
+      if (checks.length > 0) await Promise.all(checks);
       for (const { orderingKey } of rows) {
         const earlier = orderingKey === undefined ? undefined : this.parts.ordered?.departureOf(orderingKey);
         if (earlier !== undefined) void transaction.keepOpen(earlier);

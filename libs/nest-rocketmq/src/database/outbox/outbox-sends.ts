@@ -1,25 +1,32 @@
+import type { Logger } from 'rocketmq-core/client';
 import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
-import { asSend, scopeOfSend, type SendScope } from '../../connection/send-scope.js';
+import { scopeOfSend } from '../../connection/send-scope.js';
 import { clientLogger } from '../../telemetry/core-logger.js';
-import type { ApplicationTransaction } from '../unit-of-work/application-transaction.js';
+import type { ApplicationTransaction, FollowedSends } from '../unit-of-work/application-transaction.js';
 import type { UnitOfWork } from '../unit-of-work/unit-of-work.js';
+import { ApplicationSends } from './application-sends.js';
+import { BrokerLimit } from './broker-limit.js';
 import { addRelay } from './connection-relay.js';
 import type { Destinations } from './destinations.js';
+import { DoubtfulRows } from './doubtful-rows.js';
+import { InnerSends } from './inner-sends.js';
 import { JoinedSends, type Append, type Outbox } from './joined-sends.js';
 import { MissingRelay } from './missing-relay.js';
 import { OrderedSends } from './ordered-sends.js';
 import { OrderedTopics, type TopicMarks } from './ordered-topics.js';
-import type { OutboxUpkeep, WithRows } from './outbox-store.js';
+import type { OutboxMessage, OutboxUpkeep, WithRows } from './outbox-store.js';
 import type { RelayOptions } from './relay-loop.js';
 import type { BatchStore } from './relay-store.js';
+import { Withdrawals } from './withdrawals.js';
 
 interface Parts {
   readonly connection: RocketMQConnection;
   readonly destinations: Destinations;
   readonly transactions: UnitOfWork;
   readonly outbox: Outbox & {
+    assertStorable?(message: OutboxMessage): void;
     /** For a database in which the application can hold all connections. */
-    readPromptly?<T>(read: (rows: OutboxUpkeep) => Promise<T>): Promise<T | undefined>;
+    withRowsPromptly?<T>(work: (rows: OutboxUpkeep) => Promise<T>): Promise<T | undefined>;
   };
   readonly store: BatchStore;
   readonly withRows: WithRows;
@@ -34,12 +41,19 @@ export class OutboxSends {
   readonly topics: OrderedTopics;
   /** For the sends in the module's own transactions. */
   readonly joined: JoinedSends;
+  readonly limit: BrokerLimit;
+  private readonly logger: Logger;
+  private readonly doubtful: DoubtfulRows;
+  private readonly withdrawals: Withdrawals;
   private readonly ordered: OrderedSends;
   private readonly missingRelay: MissingRelay | undefined;
 
   constructor(private readonly parts: Parts) {
     const { connection, destinations, transactions, outbox, withRows, marks, hasOneConnection = false } = parts;
-    const logger = clientLogger('RocketMQDatabaseModule', connection.log);
+    const logger = (this.logger = clientLogger('RocketMQDatabaseModule', connection.log));
+    const promptly = <T>(work: (rows: OutboxUpkeep) => Promise<T>) => outbox.withRowsPromptly?.(work) ?? withRows(work);
+    const [limit, withdrawals] = [(this.limit = new BrokerLimit(connection)), (this.withdrawals = new Withdrawals(connection, logger))];
+    this.doubtful = new DoubtfulRows({ destinations, withRows: promptly, logger });
     // RocketMQTestingModule starts a cluster that no other process knows.
     const isShared = !hasOneConnection && connection.options.watchRelay === undefined;
     const topics = (this.topics = new OrderedTopics({
@@ -55,10 +69,7 @@ export class OutboxSends {
       topics,
       logger,
       isBlocked: () => hasOneConnection && scopeOfSend() !== undefined,
-      waitingRanges: (keys) => {
-        const read = (rows: OutboxUpkeep) => rows.waitingRanges(destinations.scope, keys);
-        return outbox.readPromptly?.(read) ?? withRows(read);
-      },
+      waitingRanges: (keys) => promptly((rows) => rows.waitingRanges(destinations.scope, keys)),
     });
     connection.sendOrder = this.ordered = ordered;
     // With one connection, a commit would wait for a send that waits for that commit.
@@ -68,25 +79,29 @@ export class OutboxSends {
       transactions,
       outbox,
       topics,
+      limit,
+      withdrawals,
       ordered: hasOneConnection ? undefined : ordered,
     });
   }
 
-  /** Returns the scope for the sends in a transaction that the application has opened with its library alone. */
-  following(followed: ApplicationTransaction, append: Append): SendScope {
-    const onClose = (isCommitted: boolean) => {
-      if (!isCommitted) return;
-      this.parts.store.events.emit('commit');
+  /** Returns the sends of a transaction that the application has opened with its library alone. @param follow is not called for an inner transaction */
+  following(followed: ApplicationTransaction, follow: () => Append): FollowedSends {
+    const { joined, doubtful, withdrawals, logger } = this;
+    const { transactions, outbox, store } = this.parts;
+    if (followed.isJoined) return new InnerSends(followed, { joined, doubtful, withdrawals, transactions });
+    const onCommitted = () => {
+      store.events.emit('commit');
       this.missingRelay?.noteCommit();
     };
-    const scope = this.joined.following(followed, (...call) => (followed.onClose(onClose), append(...call)));
-    return { ...scope, join: (sender, joined, alone) => scope.join(sender, (store) => asSend(() => joined(store)), alone) };
+    const assertStorable = (message: OutboxMessage) => outbox.assertStorable?.(message);
+    return new ApplicationSends(followed, follow(), { joined, doubtful, withdrawals, logger, assertStorable, onCommitted });
   }
 
   /** The relay and the other tasks run from the successful check of the stores until the shutdown. */
   addTasks(): void {
     const { connection, destinations, store, relay } = this.parts;
-    const stopSends = () => this.ordered.stop().then(() => this.missingRelay?.stop());
+    const stopSends = () => Promise.all([this.ordered.stop(), this.doubtful.stop()]).then(() => this.missingRelay?.stop());
     if (relay === false) connection.stores.addTask({ start: () => undefined, stop: stopSends });
     else addRelay(connection, destinations, store, { ...relay, beforeStop: stopSends });
   }

@@ -4,7 +4,7 @@ import type { OutboxState } from '../../supervision/supervised-store.js';
 /** A row that has been due for this long is reported: as stuck if its sends fail, and as abandoned if it has another destination. */
 export const OVERDUE_SECONDS = 60;
 
-export interface OutboxCounts extends Readonly<Record<'waiting' | 'held' | 'failed' | 'stuck' | 'stranded', number>> {
+export interface OutboxCounts extends Readonly<Record<'waiting' | 'held' | 'failed' | 'doubtful' | 'stuck' | 'stranded', number>> {
   /** The destination of one of the stranded rows. */
   readonly strandedFor: string | null;
   readonly oldestAgeMs: number | null;
@@ -32,13 +32,14 @@ function problemsOf(
   return problems.flatMap(([kind, count, text]) => (count > 0 ? [{ kind, text: `messages in the outbox ${text} (count: ${count})` }] : []));
 }
 
-export function outboxStateOf({ waiting, held, failed, stuck, stranded, ...counts }: OutboxCounts): OutboxState {
+export function outboxStateOf({ waiting, held, failed, doubtful, stuck, stranded, ...counts }: OutboxCounts): OutboxState {
   const oldestAgeMs = Math.max(0, counts.oldestAgeMs ?? 0);
   const unrelayed = stuck === 0 && oldestAgeMs > OVERDUE_SECONDS * 1000 ? waiting : 0;
   return {
     waiting,
     failed,
     ...(held > 0 && { held }),
+    ...(doubtful > 0 && { doubtful }),
     ...(stranded > 0 && { stranded }),
     oldestAgeMs,
     problems: problemsOf({ failed, stuck, unrelayed, abandoned: stranded }, counts.strandedFor ?? ''),

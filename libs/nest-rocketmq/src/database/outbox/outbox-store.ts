@@ -49,7 +49,11 @@ export interface OutboxFailure {
   readonly retryInMs: number | undefined;
 }
 
-/** A message that was refused for good, and stays in the outbox. */
+/** Begins the error of a failed row that no broker has refused, and that waits for an operator because its transaction is in doubt. */
+export const DOUBT_PREFIX = 'held back, because ';
+export const DOUBT_TTL_SECONDS = 7 * 86_400;
+
+/** A message that was refused for good or is held back, and stays in the outbox. */
 export interface FailedOutboxMessage {
   readonly id: string;
   readonly topic: string;
@@ -57,6 +61,8 @@ export interface FailedOutboxMessage {
   readonly attributes: OutboxAttributes;
   readonly error: string;
   readonly failedAt: Date;
+  /** Whether the message is held back because it may belong to a transaction that has not committed. Retry it only if its content is true. */
+  readonly isDoubtful?: boolean;
 }
 
 /** One page of the failed messages, in the order of the table. */
@@ -106,6 +112,10 @@ export interface OutboxUpkeep {
   waitingRanges(scope: OutboxScope, keys: readonly string[]): Promise<WaitingRanges>;
   backlog(scope: OutboxScope): Promise<OutboxState>;
   listFailed(scope: OutboxScope, limit: number, after?: number): Promise<FailedOutboxPage>;
+  /** Adds rows that have failed before any relay can see them. */
+  addFailed(messages: readonly OutboxMessage[], error: string): Promise<void>;
+  /** Reads those of the messages that are still failed. */
+  loadFailed(scope: OutboxScope, ids: readonly string[]): Promise<OutboxMessage[]>;
   resolve(scope: OutboxScope, ids: readonly string[], action: 'retry' | 'discard', topic?: string): Promise<number>;
 }
 

@@ -9,6 +9,7 @@ import { draftOf, outgoingMessage, repeatableIdOf, type Draft } from '../../send
 import type { PayloadOrRecord } from '../../sending/rocketmq.template.js';
 import type { OptionsFor } from '../../sending/type-check.js';
 import type { TopicType, Undeclared } from '../../topics/topic-type.js';
+import type { BrokerLimit } from './broker-limit.js';
 import { Destinations } from './destinations.js';
 import type { OrderedTopics } from './ordered-topics.js';
 import { OutboxRepairs } from './outbox-repairs.js';
@@ -35,6 +36,7 @@ interface Parts<Tx> {
   readonly transactionOf?: (client: unknown) => unknown;
   readonly refuseOrdinary?: (client: Tx) => Error | undefined;
   readonly topics?: OrderedTopics;
+  readonly limit?: BrokerLimit;
 }
 
 /** Sends messages through a database table: a message is sent if, and only if, the transaction that adds it commits. */
@@ -85,7 +87,7 @@ export class RocketMQOutbox<Tx> {
   }
 
   /**
-   * Lists the messages that were rejected permanently, for example because they exceed the broker's size limit.
+   * Lists the messages that a broker has rejected permanently, and those that are held back because their transaction is in doubt.
    * @param page `limit` is the page size (1 to 1000, default 100), and `after` is the `next` value of the previous page
    * @throws InvalidInput; StoreConfigurationError with a custom store
    */
@@ -166,6 +168,14 @@ export class RocketMQOutbox<Tx> {
     const repeatableId = repeatableIdOf(draft, transactionOf === undefined ? transaction : transactionOf(transaction));
     const message = await outgoingMessage(draft, this.connection);
     if (hasOrder(draft.options)) await this.parts.topics?.add(message.topic);
-    return this.rowOf(message, draft.options.shardingKey, destinations[repeatableId === undefined ? 'own' : 'repeatable'], repeatableId);
+    const row = this.rowOf(
+      message,
+      draft.options.shardingKey,
+      destinations[repeatableId === undefined ? 'own' : 'repeatable'],
+      repeatableId,
+    );
+    // The relay runs the interceptors of this message, which may make it smaller.
+    const checked = this.connection.sends.isIntercepted(false) ? undefined : this.parts.limit?.check(row);
+    return checked?.then(() => row) ?? row;
   }
 }

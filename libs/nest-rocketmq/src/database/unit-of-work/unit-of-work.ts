@@ -15,6 +15,14 @@ export interface DatabaseTransactionOptions {
   readonly timeoutMs?: number | undefined;
 }
 
+/** Shared by sends and hooks that a rollback to a savepoint undoes together. */
+export interface Fate {
+  readonly isUndone: boolean;
+}
+
+/** The fate of work outside all savepoints. */
+export const KEPT: Fate = Object.freeze({ isUndone: false });
+
 /** The transactions of one database. Each member refers to the transaction of the calling code. */
 export interface UnitOfWork<Tx = unknown> {
   readonly current: Tx | undefined;
@@ -24,6 +32,8 @@ export interface UnitOfWork<Tx = unknown> {
     work: (transaction: Tx) => PromiseLike<T>,
     options: DatabaseTransactionOptions & { readonly signal?: AbortSignal | undefined },
   ): Promise<T>;
+  /** The fate of what the calling code has just added to `managed`. */
+  fate(): Fate;
   outside<T>(work: () => PromiseLike<T>): Promise<T>;
   afterCommit(work: () => unknown): Promise<void>;
   afterCompletion(work: EndHook): Promise<void>;

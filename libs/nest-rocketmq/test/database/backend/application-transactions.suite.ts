@@ -1,13 +1,7 @@
 // Sends and hooks inside a transaction that the application opens with its database library alone. Every real backend has to pass these tests.
 import type { INestApplicationContext } from '@nestjs/common';
 import { eventually } from 'rocketmq-core/internal/testing';
-import {
-  RocketMQClient,
-  RocketMQConnection,
-  TransactionEndedError,
-  type RocketMQDatabase,
-  type RocketMQTemplate,
-} from '../../../src/index.js';
+import { RocketMQClient, RocketMQConnection, RocketMQOutbox, type RocketMQDatabase, type RocketMQTemplate } from '../../../src/index.js';
 import { signal } from '../../kit/listening.js';
 
 /** One way to open a transaction with the library. */
@@ -98,18 +92,20 @@ export function applicationTransactions(start: () => Promise<ApplicationTransact
       expect(await published()).toEqual([]);
     });
 
-    it('discards a send that outlasts its failed callback, but not a report of the failure', async () => {
-      const { template, topic, ways, published } = await start();
+    it('holds back a send that outlasts its failed callback, but not a report of the failure', async () => {
+      const { app, template, topic, ways, published } = await start();
       for (const { begin, isManual } of ways) {
         const ended = signal();
         let late: Promise<unknown> = Promise.resolve();
         await begin(() => {
-          if (!isManual) late = ended.fired.then(() => template.send(topic, 1)).catch((error: unknown) => error);
+          if (!isManual) late = ended.fired.then(() => template.send(topic, 1));
           return decline();
         }).catch(() => template.send(topic, 2));
         ended.fire();
-        expect(await late).toEqual(isManual ? undefined : expect.any(TransactionEndedError));
+        await late;
       }
+      const { messages } = await app.get<RocketMQOutbox<unknown>>(RocketMQOutbox).listFailed();
+      expect(messages.map(({ isDoubtful }) => isDoubtful)).toEqual(ways.flatMap(({ isManual }) => (isManual ? [] : true)));
       expect(await published()).toEqual(ways.map(() => 2));
     });
 

@@ -14,7 +14,7 @@ export function undoneSends(world: World): void {
     const inLibrary = (work: Work): Promise<unknown> => {
       const { adapter, ordinary } = world.library;
       if (method === 'outbox.add') return adapter.transaction(work);
-      // A send outlasts the rollback of a transaction that was begun by hand.
+      // A transaction that is begun by hand has to be used before a send certainly belongs to it.
       return (ordinary.transactions.find((begin) => ordinary.isByHand?.(begin) !== true) ?? inModule)(
         async () => void (await work(undefined)),
       );

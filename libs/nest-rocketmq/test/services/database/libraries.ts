@@ -58,6 +58,8 @@ export interface Library<Tx = unknown> {
   inNewContext?<T>(work: () => T): T;
   /** Runs the work as a method with the propagation `NOT_SUPPORTED`. */
   suspend?(work: () => Promise<unknown>): Promise<unknown>;
+  /** Runs the work as a method with the propagation `REQUIRES_NEW`. */
+  independently?(work: () => Promise<unknown>): Promise<unknown>;
   /** Commits an independent transaction, which has the hook. */
   afterInnerCommit?(hook: () => void): Promise<unknown>;
   close(): Promise<void>;
@@ -265,6 +267,7 @@ const nestjsCls: OpenLibrary = async (dialect, url) => {
     adapter: nestjsClsAdapter(typeOrmAdapter<EntityManager>(source), host),
     write: (_, text) => host.withTransaction(() => host.tx.query(text)),
     inNewContext: (work) => app.get(ClsService).run({ ifNested: 'override' }, work),
+    independently: (work) => host.withTransaction(Propagation.RequiresNew, work),
     suspend: (work) => host.withTransaction(Propagation.NotSupported, work),
   });
 };
@@ -281,6 +284,7 @@ const typeOrmTransactional: OpenLibrary = async (dialect, url) => {
     ordinary: { ...parts.ordinary, transactional },
     adapter: typeOrmTransactionalAdapter(source, ambient.runInTransaction),
     write: (_, text) => ambient.runInTransaction(() => source.query(text)),
+    independently: (work) => ambient.runInTransaction(work, { propagation: ambient.Propagation.REQUIRES_NEW }),
     suspend: (work) => ambient.runInTransaction(work, { propagation: ambient.Propagation.NOT_SUPPORTED }),
     afterInnerCommit: (hook) =>
       ambient.runInTransaction(() => Promise.resolve(ambient.runOnTransactionCommit(hook)), {

@@ -1,7 +1,10 @@
 import type { ClientSession } from 'mongodb';
 import mongoose, { type Connection } from 'mongoose';
+import { seedsOf } from '../../../../rocketmq-core/test/kit/seeds.js';
+import { SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
 import { mongodbAdapter, mongooseAdapter } from '../../../src/index.js';
 import { applicationTransactions, type ApplicationTransaction } from '../../database/backend/application-transactions.suite.js';
+import { inHelper, searchOwnership, type Way } from '../../database/backend/ownership-search.js';
 import { instrumented } from '../../kit/instrumented.js';
 import { signal } from '../../kit/listening.js';
 import type { MongoWorld } from './mongo-world.js';
@@ -44,6 +47,37 @@ export function applicationSessions(world: MongoWorld): void {
     ];
     return { ...service, ways, published: () => world.published() };
   });
+
+  it.each([...seedsOf(searches.atomicity)])(
+    'delivers the message of a generated program only if its write has committed, and loses none (seed %d)',
+    async (seed) => {
+      const { client, topic } = world;
+      const writes = world.db.collection<{ id: string }>('writes');
+      const writeIn = (session?: ClientSession) => (id: string) => writes.insertOne({ id }, session && { session });
+      await writeIn()('first');
+      const first = await world.start();
+      // In a test, nothing waits for another instance to notice that the topic uses the outbox.
+      await first.database.transaction(() => first.template.send(topic, 'first', { shardingKey: 'first' }));
+      await world.published();
+      const second = await world.start({ adapter: mongooseAdapter(connection) });
+      const ways: Way[] = [
+        (work) => client.withSession((session) => session.withTransaction(() => work(writeIn(session)))),
+        inHelper(() => {
+          const session = client.startSession();
+          session.startTransaction();
+          const end = (isCommit: boolean) =>
+            (isCommit ? session.commitTransaction() : session.abortTransaction()).then(() => session.endSession());
+          return Promise.resolve({ write: writeIn(session), end });
+        }),
+      ];
+      const results = { written: () => writes.distinct('id'), published: () => world.published<string>() };
+      const templates = [first.template, second.template] as const;
+      expect(await searchOwnership({ topic, templates, outbox: first.outbox, ways, writeElsewhere: writeIn(), ...results }, seed)).toEqual(
+        [],
+      );
+    },
+    SEARCH_TIMEOUT_MS,
+  );
 
   it('lets a send leave after the callback of withTransaction has ended its transaction', async () => {
     const { template, warnings } = await world.start();

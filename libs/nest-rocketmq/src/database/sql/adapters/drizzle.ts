@@ -64,6 +64,15 @@ function trackNesting(opened: DrizzleTransaction, transaction: GuardedTransactio
   return opened;
 }
 
+/** The same for a transaction that the application has opened with drizzle alone. */
+function watchNesting(opened: DrizzleTransaction, watch: TransactionWatch, followed = watch.current): DrizzleTransaction {
+  const nest = opened.transaction.bind(opened);
+  override(opened, 'transaction', (work, ...args) =>
+    watch.nest(work, async (watched) => nest((nested) => watched(watchNesting(nested, watch, followed)), ...args), followed),
+  );
+  return opened;
+}
+
 const optionsFor = (level: IsolationLevel) => ({ isolationLevel: level.toLowerCase() });
 
 function interceptTransactions(db: DrizzleTransaction, find: FindTransaction, watch: TransactionWatch): void {
@@ -71,7 +80,12 @@ function interceptTransactions(db: DrizzleTransaction, find: FindTransaction, wa
   override(db, 'transaction', async (work, ...args) => {
     const transaction = find();
     const options = Object(args[0]) as { isolationLevel?: string; accessMode?: string };
-    const alone = () => watch.open(work, (watched) => begin(watched, ...args), { isReadOnly: options.accessMode === 'read only' });
+    const alone = () =>
+      watch.open(
+        (opened: DrizzleTransaction) => work(watchNesting(opened, watch)),
+        (watched) => begin(watched, ...args),
+        { isReadOnly: options.accessMode === 'read only' },
+      );
     if (transaction === undefined) return alone();
     const level = isolationLevelIn(String(options.isolationLevel));
     return transaction.route(

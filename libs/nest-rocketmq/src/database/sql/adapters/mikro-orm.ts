@@ -13,7 +13,7 @@ import { hasMethods, ignore, overlay, wrapMethod, type Method, type Methods } fr
 import { watchPoolStatements } from './statement-watch.js';
 import { knexPoolState, type KnexClient } from './watched-library-pools.js';
 
-interface Connection extends Methods<'transactional' | 'commit' | 'rollback'> {
+interface Connection extends Methods<'transactional' | 'begin' | 'commit' | 'rollback'> {
   getKnex?(): { readonly client: KnexClient & Methods<'acquireConnection' | 'releaseConnection'> & { readonly driverName: string } };
   getNativeClient?(): Promise<Methods<'promise'>>;
 }
@@ -67,10 +67,15 @@ function interceptDriver({ driver, em }: Orm, find: FindTransaction, watch: Tran
   wrapMethod(connection, 'transactional', async (begin, work: Method, options?: TransactionOptions) => {
     const [outer, run] = [find(), (callback: Method = work) => begin(callback, options) as Promise<unknown>];
     const isSuspended = () => options?.propagation !== undefined && em.getTransactionContext() === undefined;
-    const alone = () => (options?.ctx ? run() : watch.open(work, run, { isReadOnly: options?.readOnly, isCurrent: () => !isSuspended() }));
+    const alone = () =>
+      options?.ctx ? watch.nest(work, run) : watch.open(work, run, { isReadOnly: options?.readOnly, isCurrent: () => !isSuspended() });
+    if (outer !== undefined && options?.propagation === 'requires_new') return outer.outside(alone);
     const level = isolationLevelIn(String(options?.isolationLevel));
     return outer?.route(() => (options?.ctx ? outer.nest(() => run()) : outer.enclose(() => run(), level)), alone) ?? alone();
   });
+  wrapMethod(connection, 'begin', (begin, options?: TransactionOptions) =>
+    options?.ctx || watch.opening !== undefined || !watch.followsManual ? begin(options) : watch.start(() => begin(options)).started,
+  );
   // Subscribers learn of a joined commit after the real one. Forks clone the event manager, so the events are caught before they reach it.
   for (const name of ['commit', 'rollback'] as const)
     wrapMethod(connection, name, (end, context: object, events?: Methods<'dispatchEvent'>, ...args: unknown[]) => {

@@ -1,5 +1,5 @@
 import type { DatabaseAdapter } from '../base/database-adapter.js';
-import type { Guard, GuardedTransaction } from '../base/interception.js';
+import type { FindTransaction, Guard, GuardedTransaction } from '../base/interception.js';
 import { hasMethods, override } from './pools.js';
 import { outsideApplication } from '../../../connection/send-scope.js';
 import { isolationLevelIn } from '../../../receiving/idempotency/isolation-level.js';
@@ -54,6 +54,24 @@ function watch<Tx>(host: Host<Tx> & { readonly [WATCH]?: Watch }): Watch {
   return value;
 }
 
+/** The host knows nothing of a transaction that the queries of its client join, so it would not leave that transaction by itself. */
+function joiningGuardOf<Tx>(guard: Guard<Tx>, host: Host<Tx>): Guard<Tx> {
+  const leaving = (find: FindTransaction, name: 'withTransaction' | 'withoutTransaction') => {
+    const original = host[name].bind(host);
+    override(host, name, async <T>(...args: unknown[]) => {
+      const transaction = name === 'withoutTransaction' || LEAVING.includes(args[0] as string) ? find() : undefined;
+      return transaction?.outside(() => original<T>(...args)) ?? original<T>(...args);
+    });
+  };
+  return {
+    ...guard,
+    intercept(find, watch) {
+      guard.intercept(find, watch);
+      for (const name of ['withTransaction', 'withoutTransaction'] as const) if (hasMethods(host, name)) leaving(find, name);
+    },
+  };
+}
+
 function guardOf<Tx>(guard: Guard<Tx>, host: Host<Tx>, { open }: Watch): Guard<Tx> {
   return {
     ...guard,
@@ -95,6 +113,6 @@ export function nestjsClsAdapter<Tx>(
     },
     current,
     guard: guard && { ...guardOf(guard, members, watched), suspend },
-    transparent: guard && { ...adapter, current, guard: { ...guard, suspend } },
+    transparent: guard && { ...adapter, current, guard: { ...joiningGuardOf(guard, members), suspend } },
   };
 }

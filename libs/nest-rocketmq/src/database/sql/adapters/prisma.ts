@@ -5,14 +5,14 @@ import { TransactionEndedError } from '../../../common/errors.js';
 import { type DatabaseAdapter, type DatabaseDialect } from '../base/database-adapter.js';
 import { type FindTransaction, type GuardedTransaction, type Participant, type Protected } from '../base/interception.js';
 import { NESTED_ROLLBACK } from '../joining/transaction-control.js';
-import { ANY_TABLE } from '../base/statement-classifier.js';
+import { ANY_TABLE, dataAccessOf } from '../base/statement-classifier.js';
 import { hasMethods, override, withPlaceholders } from './pools.js';
 import { prismaPool } from './prisma-pool.js';
 import { engineSavepoints, runNested, type Engine } from './prisma-savepoint.js';
 import { DeadlockWatch } from './deadlock-watch.js';
 import { runStatement } from './statement-watch.js';
 import { isolationLevelIn, type IsolationLevel } from '../../../receiving/idempotency/isolation-level.js';
-import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
+import { noteAccess, type TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import { isPrisma8 } from '../../unit-of-work/unjoined-clients.js';
 import { numberOption } from 'rocketmq-core/internal/client';
 
@@ -58,10 +58,10 @@ export interface Client {
     >;
   };
   _createItxClient(handle: Handle, scopeId: string, scopeState: object): Client;
-  $queryRawUnsafe(text: string): PromiseLike<unknown>;
+  $queryRawUnsafe(text: string, ...values: unknown[]): PromiseLike<unknown> & { requestTransaction(handle?: Handle): PromiseLike<unknown> };
   $transaction(work: (client: Client) => PromiseLike<unknown>): Promise<unknown>;
   $executeRawUnsafe(text: string): PromiseLike<unknown>;
-  _createPrismaPromise(run: (handle?: Handle) => Promise<Handle | undefined>): PromiseLike<Handle | undefined>;
+  _createPrismaPromise<T>(run: (handle?: Handle) => PromiseLike<T>): PromiseLike<T>;
   _executeRequest: (this: Client, request: Request) => Promise<unknown>;
   _transactionWithArray: (this: Client, call: Batch) => Promise<unknown>;
   _transactionWithCallback: (this: Client, call: Interactive) => Promise<unknown>;
@@ -74,6 +74,13 @@ type OpenTransactions = Map<unknown, GuardedTransaction>;
 const OPEN = Symbol.for('nest-rocketmq.prisma-transactions');
 
 export const handleOf = (client: Client) => client._createPrismaPromise((handle) => Promise.resolve(handle));
+
+/** The client of a transaction has the extensions of the client that has opened it, which must not see the module's statements. */
+function queryUnextended(client: Client, text: string, values: unknown[]): PromiseLike<unknown> {
+  const { _originalClient: root } = client;
+  if (root === undefined || !hasMethods(client, '_createPrismaPromise')) return client.$queryRawUnsafe(text, ...values);
+  return client._createPrismaPromise((handle) => root.$queryRawUnsafe(text, ...values).requestTransaction(handle));
+}
 
 /** Prisma spells the levels like `ReadCommitted`. */
 const prismaLevel = (level: IsolationLevel) => level.toLowerCase().replace(/(?:^| )(\w)/g, (_, letter: string) => letter.toUpperCase());
@@ -118,7 +125,7 @@ function followedRequests(root: Client, dialect: DatabaseDialect, watch: Transac
     if (followed === undefined || !hasMethods(client, '_createPrismaPromise') || (await handleOf(client))?.id !== id) return send();
     if (dialect === 'mysql' && !deadlocks.has(followed)) deadlocks.set(followed, new DeadlockWatch(followed));
     const watched = () => deadlocks.get(followed)?.run(send) ?? send();
-    return runStatement(followed, dialect, request.action.endsWith('Raw') ? statementOf(root, request)[0] : '', watched);
+    return runStatement(followed, dialect, statementOf(root, request)[0], watched);
   };
 }
 
@@ -137,6 +144,7 @@ function interceptRequests(root: Client, open: OpenTransactions, find: FindTrans
     if (own !== undefined) return run({ participant: own.root, ...(given as Handle), kind: 'itx' });
     const isOrdinary = given === undefined || hasOutlived(given);
     const alone = () => execute.call(this, isOrdinary ? { ...request, transaction: undefined } : request);
+    if (given?.kind !== 'itx') noteAccess(dataAccessOf(statementOf(root, request)[0]), undefined);
     if (!isOrdinary) return runFollowed(given, request, alone);
     const transaction = find();
     if (transaction === undefined) return alone();
@@ -249,7 +257,7 @@ export function prismaAdapter<Tx extends { $queryRawUnsafe(text: string, ...valu
         timeout: Math.min(timeoutMs + MAX_WAIT_MS, TIMER_MAX_MS),
         ...(isolationLevel && optionsFor(isolationLevel)),
       }),
-    query: (transaction, text, values) => transaction.$queryRawUnsafe(text, ...values),
+    query: (transaction, text, values) => queryUnextended(transaction as unknown as Client, text, values),
     guard: hasMethods(
       root,
       '_executeRequest',

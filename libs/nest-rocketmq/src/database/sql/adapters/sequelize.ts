@@ -46,13 +46,13 @@ function followInHooks(model: Methods<'runHooks'>): void {
   });
 }
 
-/** Nothing shows which other code belongs to an unmanaged transaction. */
+/** Only the hooks of a model certainly belong to an unmanaged transaction. */
 async function beginUnmanaged(watch: TransactionWatch, begin: () => unknown, isReadOnly: boolean): Promise<Transaction> {
-  if (!watch.isActive || isReadOnly) return (await begin()) as Transaction;
-  const followed = watch.create();
-  const opened = (await watch.within(followed, begin)) as Transaction;
+  if (!watch.followsManual || isReadOnly) return (await begin()) as Transaction;
+  const { manual, started } = watch.start(begin);
+  const [opened, { followed }] = [(await started) as Transaction, manual];
   // `findOrCreate` sets a savepoint in the transaction that it is given.
-  if (followed.connection !== undefined)
+  if (followed?.isWatched === true)
     Reflect.defineProperty(opened, FOLLOWED, { value: (work: () => unknown) => watch.within(followed, work) });
   return opened;
 }

@@ -2,9 +2,10 @@
 // whether a library or the application has written it. So that is where it waits for the transaction's sends, and where its result is learned.
 import { isInSend } from '../../../connection/send-scope.js';
 import type { ApplicationConnection, ApplicationTransaction } from '../../unit-of-work/application-transaction.js';
-import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
+import type { ManualTransaction } from '../../unit-of-work/manual-transaction.js';
+import { noteAccess, type TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { DatabaseDialect } from '../base/database-adapter.js';
-import { savepointOf, startOf, statementsOf, type Statement, type StatementKind } from '../base/statement-classifier.js';
+import { dataAccessOf, savepointOf, startOf, statementsOf, type Statement, type StatementKind } from '../base/statement-classifier.js';
 import { DeadlockWatch } from './deadlock-watch.js';
 import {
   called,
@@ -78,6 +79,7 @@ export async function runStatement<T>(
   send: () => Promise<T>,
 ): Promise<T> {
   const statements = followed === undefined ? [] : controlIn(dialect, text);
+  if (followed !== undefined) noteAccess(dataAccessOf(text), followed);
   if (followed === undefined || statements.length === 0 || followed.state.isClosed) return send();
   if (statements.some(isReadOnly)) followed.isFollowed = false;
   const end = statements.find(({ kind }) => ENDS[dialect].includes(kind));
@@ -111,7 +113,7 @@ class Checkout {
   private readonly dialect: DatabaseDialect;
   private followed: ApplicationTransaction | undefined;
   /** Set if the application has begun the transaction by hand. */
-  private use: (() => void) | undefined;
+  private manual: ManualTransaction | undefined;
   /** A statement may also set the access mode of the next transaction, or of the whole session. */
   private readOnlyFor: ReadOnlyFor;
   private deadlocks: DeadlockWatch | undefined;
@@ -135,9 +137,10 @@ class Checkout {
     // The module begins each of its transactions with a list of statements, which is costly to parse.
     const statements = followed !== undefined || watch.isActive || /READ[\s_]+ONLY/i.test(text) ? controlIn(dialect, text) : [];
     const end = followed && statements.find(({ kind }) => ENDS[dialect].includes(kind));
-    const hasSavepoint = followed !== undefined && noteSavepoints(followed, statements);
-    this.note(statements, end !== undefined);
-    if (followed === undefined) return this.inTurn(args, send);
+    this.note(statements, end);
+    noteAccess(dataAccessOf(text), followed);
+    if (followed === undefined) return this.sendOutside(args, send);
+    const hasSavepoint = noteSavepoints(followed, statements);
     noteStream(followed, dialect, args);
     if (end === undefined) return this.inTurn(args, send, hasSavepoint ? followed.sendsWritten() : undefined);
     // After a deadlock, code may begin again without a ROLLBACK.
@@ -153,7 +156,7 @@ class Checkout {
     const watched = (prepared: Methods<'execute'>) =>
       overlay(prepared, { execute: (...given: unknown[]) => this.run([statement, ...given], ([, ...rest]) => prepared.execute(...rest)) });
     const done: Callback = (error, prepared) => callback?.(error, prepared && watched(prepared as Methods<'execute'>));
-    this.use?.();
+    this.manual?.use();
     return this.inTurn(callback === undefined ? args : [statement, done], send);
   }
 
@@ -170,7 +173,20 @@ class Checkout {
   /** The connection has another user. */
   reset(): void {
     this.followed?.end(false);
-    this.followed = this.use = this.deadlocks = this.readOnlyFor = undefined;
+    this.followed = this.manual = this.deadlocks = this.readOnlyFor = undefined;
+  }
+
+  /** Sends a statement before which no transaction was open. If one is open now, the statement is its BEGIN. */
+  private sendOutside(args: readonly unknown[], send: Send): unknown {
+    const [{ manual }, callback] = [this, args.at(-1)];
+    if (manual === undefined) return this.inTurn(args, send);
+    function done(this: unknown, ...results: unknown[]): void {
+      manual?.resume(() => Reflect.apply(callback as Callback, this, results));
+    }
+    if (typeof callback === 'function') return this.inTurn(args.with(-1, done), send);
+    const result = this.inTurn(args, send);
+    manual.started(result);
+    return result;
   }
 
   private inTurn(args: readonly unknown[], send: Send, wait?: Promise<unknown>): unknown {
@@ -187,21 +203,29 @@ class Checkout {
     this.queue = queue;
   }
 
-  private note(statements: readonly Statement[], hasEnded: boolean): void {
-    if (hasEnded) this.followed = this.use = this.deadlocks = undefined;
+  private note(statements: readonly Statement[], end: Statement | undefined): void {
+    if (end !== undefined) this.forget(end);
     for (const statement of statements) this.readOnlyFor = readOnlyAfter(this.dialect, this.readOnlyFor, statement);
     const last = statements.findLast(({ kind }) => kind === 'begin' || ENDS[this.dialect].includes(kind));
-    if (this.followed === undefined && last?.kind === 'begin' && this.watch.isActive) this.begin();
-    else this.use?.();
+    if (this.followed === undefined && last?.kind === 'begin' && this.watch.isActive) this.begin(end !== undefined);
+    else this.manual?.use();
     if (this.readOnlyFor !== undefined && this.followed !== undefined) this.followed.isFollowed = false;
   }
 
-  private begin(): void {
+  private forget({ kind }: Statement): void {
+    this.manual?.noteEnd(kind !== 'rollback');
+    this.followed = this.manual = this.deadlocks = undefined;
+  }
+
+  /** @param followsEnd whether the statement also ends an earlier transaction, so that `sendOutside` does not report its result */
+  private begin(followsEnd: boolean): void {
     const { watch, connection } = this;
-    const { opening } = watch;
+    const { opening, holder } = watch;
     // A pool of `mysql2` has no event for a connection that the application destroys.
-    const manual = opening === undefined && this.isByHand ? watch.begin(() => connection.stream?.writable !== false) : undefined;
-    [this.followed, this.use] = [opening ?? manual?.followed, manual?.use];
+    const isAlive = () => connection.stream?.writable !== false;
+    this.manual = opening === undefined && (this.isByHand || holder !== undefined) ? watch.begin({ holder, isAlive }) : undefined;
+    this.followed = opening ?? this.manual?.followed;
+    if (followsEnd) this.manual?.started(undefined);
     if (this.followed === undefined) return;
     if (this.dialect === 'mysql') this.deadlocks = new DeadlockWatch(this.followed);
     this.followed.connection = this.connectionOf(this.followed, this.deadlocks);
@@ -265,10 +289,32 @@ export function watchConnectionStatements(given: unknown, watch: TransactionWatc
   }
 }
 
+/** Wraps the methods that an adapter has intercepted. A statement that has waited for a connection no longer has the context of its caller. */
+function watchCallers(pool: Methods<string>, watch: TransactionWatch, isByHand: boolean): void {
+  const intercepted = (...names: string[]) => names.filter((name) => Object.hasOwn(pool, name));
+  let isInQuery = false;
+  for (const name of intercepted('query', 'execute'))
+    wrapMethod(pool, name, (query, ...args) => {
+      noteAccess(dataAccessOf(textOf(args[0])), undefined);
+      isInQuery = true;
+      try {
+        return query(...args);
+      } finally {
+        isInQuery = false;
+      }
+    });
+  for (const name of isByHand ? intercepted('connect', 'getConnection') : [])
+    wrapMethod(pool, name, (connect, ...args) => {
+      if (!isInQuery) watch.hold();
+      return connect(...args);
+    });
+}
+
 /** @param pool a pool of `pg`, or one of `mysql2` that takes callbacks */
 export function watchPoolStatements(pool: unknown, watch: TransactionWatch, isByHand = false): void {
   if (!isEmitter(pool) || WATCHED in pool) return;
   Reflect.defineProperty(pool, WATCHED, { value: true, configurable: true });
+  watchCallers(pool as unknown as Methods<string>, watch, isByHand);
   pool.on('acquire', (connection) => watchConnectionStatements(connection, watch, isByHand));
   // `mysql2` emits no event when it hands a connection to a waiting caller. The last argument of `pg` is the error of a broken connection.
   for (const name of ['releaseConnection', '_release'].filter((method) => hasMethods(pool, method)))

@@ -52,13 +52,18 @@ function separate(emitter: EventEmitter, work: object): void {
 
 export const hasSeparateHooks = (work: object): boolean => SEPARATE in work;
 
-/** The hooks of a method that fails are left to the package, because its rollback is final. */
-export function deferHooks(manager: object, find: FindTransaction, currentHooks: CurrentHooks): void {
+/**
+ * The hooks of a method that fails are left to the package, because its rollback is final.
+ * @param isInMethod whether a method has a transaction already. The package then begins another one only if it has to be independent
+ */
+export function deferHooks(manager: object, find: FindTransaction, currentHooks: CurrentHooks, isInMethod: () => boolean): void {
   wrapMethod(manager as Methods<'transaction'>, 'transaction', (begin, ...args) => {
     const work = args.at(-1) as (manager: unknown) => Promise<unknown>;
     const emitter = typeof work === 'function' && work.name === 'transactionCallback' ? emitterOf(currentHooks) : undefined;
     if (emitter === undefined) return begin(...args);
-    if (find() === undefined) return (separate(emitter, work), begin(...args));
+    const [outer, alone] = [find(), () => (separate(emitter, work), begin(...args))];
+    if (outer === undefined) return alone();
+    if (isInMethod()) return outer.outside(alone);
     const transactionCallback = async (inner: unknown) => {
       const result = await work(inner);
       const transaction = find();

@@ -5,12 +5,12 @@ import type { DatabaseAdapter, DatabaseDialect } from '../base/database-adapter.
 import type { FindTransaction, Guard, GuardedTransaction, Protected } from '../base/interception.js';
 import { mysqlConnection, type MySqlDriverConnection } from './mysql2.js';
 import { pgConnection, surviveLostConnections, type PgDriverClient } from './pg.js';
-import { hasMethods, override, poolOf, wrapMethod, type DriverPool, type Method } from './pools.js';
+import { hasMethods, override, poolOf, type DriverPool } from './pools.js';
 import { watchPoolStatements } from './statement-watch.js';
+import { watchRunner } from './typeorm-runner-watch.js';
 import { watchedPool } from './watched-pools.js';
 import { deferHooks, findHooks, hasSeparateHooks, HOOKS_NOT_FOUND } from './typeorm-transactional-hooks.js';
 import type { IsolationLevel } from '../../../receiving/idempotency/isolation-level.js';
-import type { ApplicationTransaction } from '../../unit-of-work/application-transaction.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { NoInfer } from 'rocketmq-core/internal/base';
 
@@ -38,9 +38,6 @@ interface QueryRunner extends TypeOrmManager {
   isReleased: boolean;
   data: unknown;
   connect: () => Promise<unknown>;
-  startTransaction: Method;
-  commitTransaction: Method;
-  rollbackTransaction: Method;
   release: () => Promise<void>;
   stream: (...args: unknown[]) => Promise<unknown>;
 }
@@ -196,32 +193,6 @@ function join(source: Source, runner: QueryRunner, transaction: GuardedTransacti
   deferCommitEvent(source, runner, transaction, restore);
 }
 
-/** A runner may be used for several transactions, one after the other. A second call of `startTransaction` within one sets a savepoint. */
-function watchRunner(runner: QueryRunner, watch: TransactionWatch): void {
-  let begun: { readonly followed: ApplicationTransaction; use?: () => void } | undefined;
-  const watchUse = () => {
-    // Code uses the transaction through the manager, or through `query`, which calls `connect` at once. `save` calls its hooks through the broadcaster.
-    for (const name of ['manager', 'broadcaster'] as const) {
-      let member: unknown = runner[name];
-      Reflect.defineProperty(runner, name, { get: () => (begun?.use?.(), member), set: (other: unknown) => (member = other) });
-    }
-    wrapMethod(runner, 'connect', (connect) => (begun?.use?.(), connect()));
-    for (const name of ['commitTransaction', 'rollbackTransaction'] as const)
-      wrapMethod(runner, name, (end) => (begun === undefined ? end() : watch.within(begun.followed, end)));
-  };
-  wrapMethod(runner, 'startTransaction', (start, ...args) => {
-    if (runner.isTransactionActive || watch.opening !== undefined || !watch.isActive) return start(...args);
-    if (begun === undefined) watchUse();
-    // The pool of a replica is not watched, so its transactions get no connection.
-    const { followed, use } = watch.begin(() => followed.connection !== undefined && !runner.isReleased);
-    const current: typeof begun = (begun = { followed });
-    // TypeORM's own START TRANSACTION is no use of the transaction.
-    const started = Promise.resolve(watch.within(followed, () => start(...args))).then(() => void (current.use = use));
-    // Without a connection, nothing else would end it, and the context of a loop would collect one in each round.
-    return started.finally(() => followed.connection ?? followed.end(false));
-  });
-}
-
 /** The DataSource and both libraries for `@Transactional()` call `transaction` on the same manager. */
 function openWatched(source: Source, watch: TransactionWatch, begin: Transactions['transaction'], args: unknown[]): Promise<unknown> {
   const work = args.find((arg) => typeof arg === 'function') as ((manager: Transactions) => unknown) | undefined;
@@ -249,7 +220,7 @@ function intercept(source: Source, find: FindTransaction, watch: TransactionWatc
     // TypeORM creates a new pool whenever the DataSource is initialized.
     watchPoolStatements(primaryPoolOf(source), watch);
     if (transaction !== undefined) join(source, runner, transaction, isRead);
-    else if (watch.isActive) watchRunner(runner, watch);
+    if (watch.followsManual) watchRunner(runner as never, watch);
     return runner;
   });
   const { manager } = source;
@@ -323,7 +294,7 @@ export function typeOrmTransactionalAdapter<
       suspend: (work) => atStartup(work),
       intercept(find, watch) {
         guard.intercept(find, watch);
-        if (hooks !== undefined) deferHooks(dataSource.manager, find, hooks);
+        if (hooks !== undefined) deferHooks(dataSource.manager, find, hooks, () => current() !== undefined);
       },
     },
     ...(hooks === undefined && { warning: HOOKS_NOT_FOUND }),

@@ -114,7 +114,10 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
         const { transaction, mayDeferBegin } = owner.scope.getStore() ?? {};
         return mayDeferBegin !== undefined || (transaction !== undefined && transaction.status !== 'committed');
       },
-      follow: (followed) => this.sends.following(followed, this.tables.outbox.follow(followed)),
+      // A library has announced a transaction that has a callback, and the gate follows that one by itself.
+      isJoining: () =>
+        this.transactions.managed?.hasSavepoints === true && owner.joins && owner.scope.getStore()?.inner?.status !== 'announced',
+      follow: (followed) => this.sends.following(followed, () => this.tables.outbox.follow(followed)),
     });
     this.connection.stores.addTask({ start: () => undefined, stop: () => Promise.resolve(stop()) });
   }
@@ -124,6 +127,7 @@ export class SqlBackend implements DatabaseBackend, SupervisedStore, OnModuleIni
     return new RocketMQOutbox(this.connection, this.tables.outbox, (client, write) => transactions.keepOpen(client, write), {
       destinations: this.destinations,
       topics: this.sends.topics,
+      limit: this.sends.limit,
       refuseOrdinary: (client) => transactions.refuseOrdinary(client),
       transactionOf: (client) => (transactions.owner.joins || client === transactions.current ? transactions.managed : undefined),
     });

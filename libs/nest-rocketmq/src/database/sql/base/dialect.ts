@@ -148,6 +148,7 @@ export const RESERVED_TEXT = 'the broker has not responded yet';
 
 export interface FailedRow extends StoredRow {
   readonly last_error: string | Uint8Array | null;
+  readonly body?: Uint8Array;
   readonly failed_ms: string | number | bigint;
 }
 
@@ -178,7 +179,7 @@ interface Hold {
   readonly error: string | undefined;
 }
 
-export type BacklogRow = Record<'waiting' | 'held' | 'failed' | 'stuck' | 'abandoned' | 'age_ms', unknown> & {
+export type BacklogRow = Record<'waiting' | 'held' | 'failed' | 'doubtful' | 'stuck' | 'abandoned' | 'age_ms', unknown> & {
   /** The destination of one of the abandoned rows. */
   readonly abandoned_for: string | Uint8Array | null;
 };
@@ -224,6 +225,10 @@ export interface OutboxSql extends TableSql {
   hold(query: Query, handle: string, hold: Hold): PromiseLike<unknown>;
   /** The rows that were given up, by position: those after a position, or those with certain ids. */
   failed(query: Query, scope: RowScope, which: FailedRows): Promise<readonly FailedRow[]>;
+  /** Inserts rows that are given up from the start. */
+  insertFailed(query: Query, rows: readonly OutboxRow[], error: string): PromiseLike<unknown>;
+  /** The handles of doubtful rows that have expired. */
+  expired(query: Query, limit: number): Promise<string[]>;
   /** Makes rows that were given up due again, or deletes them. @returns how many were still given up */
   resolve(query: Query, handles: readonly string[], action: 'retry' | 'discard'): Promise<number>;
 }
@@ -240,6 +245,7 @@ interface FailedRows {
   readonly after: number;
   readonly limit: number;
   readonly ids?: readonly string[];
+  readonly hasBody?: boolean;
 }
 
 /** Beside SELECT, which the probe of a table needs. */

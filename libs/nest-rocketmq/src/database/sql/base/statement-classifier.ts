@@ -187,3 +187,11 @@ export function tablesOf(text: string): string[] {
   }
   return tables;
 }
+
+const WRITE = /^(INSERT|UPDATE|DELETE|MERGE|REPLACE|CALL)\b|^WITH\b.*?\b(INSERT|DELETE|MERGE|(?<!(FOR|KEY)\s)UPDATE)\b/is;
+
+/** Whether a statement evidently reads or writes rows. A function that writes is not recognized. */
+export function dataAccessOf(text: string): 'read' | 'write' | undefined {
+  const code = text.slice(startOf(text));
+  return WRITE.test(code) ? 'write' : /^(SELECT|WITH)\b(?!\s+set_config)/i.test(code) ? 'read' : undefined;
+}

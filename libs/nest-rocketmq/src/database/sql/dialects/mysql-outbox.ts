@@ -22,7 +22,7 @@ import { HELD_PER_SECOND } from '../../outbox/held-positions.js';
 import { OVERDUE_SECONDS } from '../../outbox/outbox-state.js';
 import { MySqlLocks } from './mysql-locks.js';
 import { asciiOf, expiringTable, hashOf, hexIdOf, IN_MICROS, limitIdleTime, micros, NOW, purgeOf, rowsByKey } from './mysql-sql.js';
-import { BATCH_KEY_PREFIX, RELAY_IDLE_SECONDS } from '../../outbox/outbox-store.js';
+import { BATCH_KEY_PREFIX, DOUBT_PREFIX, DOUBT_TTL_SECONDS, RELAY_IDLE_SECONDS } from '../../outbox/outbox-store.js';
 
 export const locksTableOf = (outbox: string) => `${outbox}_locks`;
 
@@ -105,6 +105,13 @@ function ascendingParts(rows: readonly MarkedRow[]): string[][] {
   return parts;
 }
 
+const ROW = `?, ?, ?, ?, UNHEX(?), ?, ?, ${NOW}`;
+
+function valuesOf({ id, topic, ordering_key: key, attributes, body }: OutboxRow, mark: string | null): unknown[] {
+  const keyColumns = key === null ? [null, null, null] : [Buffer.from(key), hashOf(key), mark];
+  return [id, Buffer.from(topic), ...keyColumns, Buffer.from(attributes), body];
+}
+
 function writing(table: string, locks: MySqlLocks): Pick<OutboxSql, 'lockKeys' | 'turnsOf' | 'insert' | 'lockAndInsert' | 'moveToEnd'> {
   return {
     lockKeys: (query, keys) => locks.lockKeys(query, keys),
@@ -112,10 +119,9 @@ function writing(table: string, locks: MySqlLocks): Pick<OutboxSql, 'lockKeys' |
     async insert(query, rows, unordered) {
       if (unordered?.marks.length === 0) unordered.marks.push(randomBytes(32).toString('hex'));
       const mark = unordered?.marks[0] ?? null;
-      const keyColumns = (key: string | null) => (key === null ? [null, null, null] : [Buffer.from(key), hashOf(key), mark]);
       const result = await query(
-        `INSERT INTO ${table} (${COLUMNS}) VALUES ${rows.map(() => `(?, ?, ?, ?, UNHEX(?), ?, ?, ${NOW})`).join(', ')}`,
-        rows.flatMap((row) => [row.id, Buffer.from(row.topic), ...keyColumns(row.ordering_key), Buffer.from(row.attributes), row.body]),
+        `INSERT INTO ${table} (${COLUMNS}) VALUES ${rows.map(() => `(${ROW})`).join(', ')}`,
+        rows.flatMap((row) => valuesOf(row, mark)),
       );
       unordered?.marks.push(...insertedPositions(result, rows));
     },
@@ -224,22 +230,37 @@ function relaying(
   };
 }
 
+const IS_DOUBTFUL = `LOCATE(${bytes(DOUBT_PREFIX)}, last_error) <=> 1`;
+
+function doubting(table: string): Pick<OutboxSql, 'insertFailed' | 'expired'> {
+  const expired = `SELECT position FROM ${table} WHERE failed_at < ${NOW} - INTERVAL ${DOUBT_TTL_SECONDS} SECOND AND ${IS_DOUBTFUL}`;
+  return {
+    insertFailed: (query, rows, error) =>
+      query(
+        `INSERT INTO ${table} (${COLUMNS}, failed_at, last_error) VALUES ${rows.map(() => `(${ROW}, ${NOW}, ?)`).join(', ')}`,
+        rows.flatMap((row) => [...valuesOf(row, null), Buffer.from(error)]),
+      ),
+    expired: async (query, limit) => positionsIn(await query(`${expired} LIMIT ${limit}`)),
+  };
+}
+
 function inspecting(table: string): Pick<OutboxSql, 'backlog' | 'failed' | 'resolve'> {
   const backlog = (
     scope: RowScope,
   ) => `SELECT count(IF(own AND due, 1, NULL)) AS waiting, count(IF(own AND NOT due AND NOT failed, 1, NULL)) AS held,
-    count(IF(own AND failed, 1, NULL)) AS failed, count(IF(own AND due AND overdue AND tried, 1, NULL)) AS stuck,
+    count(IF(own AND failed AND NOT doubted, 1, NULL)) AS failed, count(IF(own AND failed AND doubted, 1, NULL)) AS doubtful,
+    count(IF(own AND due AND overdue AND tried, 1, NULL)) AS stuck,
     count(IF(NOT own AND due AND overdue, 1, NULL)) AS abandoned, min(IF(NOT own AND due AND overdue, ${DESTINATION}, NULL)) AS abandoned_for,
     TIMESTAMPDIFF(MICROSECOND, min(IF(own AND due, added_at, NULL)), ${NOW}) DIV 1000 AS age_ms
-    FROM (SELECT ${isOwn(scope)} AS own, failed_at IS NOT NULL AS failed, last_error IS NOT NULL AS tried, added_at, attributes,
+    FROM (SELECT ${isOwn(scope)} AS own, failed_at IS NOT NULL AS failed, ${IS_DOUBTFUL} AS doubted, last_error IS NOT NULL AS tried, added_at, attributes,
       failed_at IS NULL AND (position > 0 OR position < ${scope.heldDueBelow} OR last_error IS NOT NULL) AS due,
       added_at < ${NOW} - INTERVAL ${OVERDUE_SECONDS} SECOND AS overdue FROM ${table}) AS message`;
   return {
     backlog: async (query, scope) => rowsOf<BacklogRow>(await query(backlog(scope)))[0],
-    failed: async (query, scope, { after, limit, ids }) =>
+    failed: async (query, scope, { after, limit, ids, hasBody = false }) =>
       messagesIn<FailedRow>(
         await query(
-          `SELECT ${STORED}, last_error, TIMESTAMPDIFF(MICROSECOND, '1970-01-01', failed_at) DIV 1000 AS failed_ms FROM ${table}
+          `SELECT ${STORED}${hasBody ? ', body' : ''}, last_error, TIMESTAMPDIFF(MICROSECOND, '1970-01-01', failed_at) DIV 1000 AS failed_ms FROM ${table}
             WHERE failed_at IS NOT NULL AND ${isOwn(scope)} AND position > ${after}
             ${ids === undefined ? '' : `AND id IN (${ids.map(() => '?').join(', ')})`} ORDER BY position LIMIT ${limit}`,
           [...(ids ?? [])],
@@ -281,6 +302,7 @@ export function outbox(table: string): OutboxSql {
     purge: purgeOf(locksTable),
     ...writing(table, locks),
     ...relaying(table, locks),
+    ...doubting(table),
     ...inspecting(table),
     ...waitingKeys(table),
   };

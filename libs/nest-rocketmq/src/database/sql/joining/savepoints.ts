@@ -85,7 +85,7 @@ export class Savepoints {
   }
 
   /** Calls the listener if what has happened up to now is rolled back to a savepoint. */
-  onRollback(listener: () => void): void {
+  onRollback(listener: (savepoint: Pick<Savepoint, 'isInner'>) => void): void {
     if (!this.isEmpty) this.listeners.push(listener);
   }
 

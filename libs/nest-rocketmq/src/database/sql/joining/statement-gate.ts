@@ -57,12 +57,13 @@ export class StatementGate {
     return this.turns.isTaken ? this.turns.take(() => false)?.then(() => this.turns.leave()) : undefined;
   }
 
-  participant(isRoot: boolean): Participant {
+  participant(isRoot: boolean): Participant & { hasCommitted(): boolean } {
     const member: Member = { isRoot };
     return {
       run: (text, send, details = {}) => this.run(member, text, send, details),
       stream: (text, send) => this.stream(this.accessOf(member, text), send),
       release: () => this.release(member),
+      hasCommitted: () => member.hasCommitted === true,
     };
   }
 

@@ -4,6 +4,7 @@ import { ownerAt } from '../joining/inner-transaction.js';
 import type { Savepoints } from '../joining/savepoints.js';
 import type { Frame, TransactionScope } from '../joining/transaction-scope.js';
 import type { OpenTransaction } from '../../unit-of-work/open-transaction.js';
+import { KEPT, type Fate } from '../../unit-of-work/unit-of-work.js';
 import { bindToCaller } from '../../../common/async-storages.js';
 import { outsideApplication } from '../../../connection/send-scope.js';
 import type { DatabaseAdapter } from '../base/database-adapter.js';
@@ -24,6 +25,19 @@ export class DeferredEffects<Tx> {
 
   get isInHook(): boolean {
     return this.parts.transaction.state.isClosed && this.parts.owner.scope.getStore()?.isHook === true;
+  }
+
+  fate(): Fate {
+    const { owner, savepoints } = this.parts;
+    if (savepoints.isEmpty && owner.scope.getStore()?.parent === undefined) return KEPT;
+    const isCallerUndone = this.watchCaller();
+    let isUndone = false;
+    savepoints.onRollback(({ isInner }) => (isUndone ||= !isInner));
+    return {
+      get isUndone() {
+        return isUndone || isCallerUndone();
+      },
+    };
   }
 
   /** Unlike hooks, these listeners start together, and nothing waits for them. */
@@ -53,8 +67,7 @@ export class DeferredEffects<Tx> {
   }
 
   /**
-   * Nothing shows whether a send or hook belongs to a manual transaction or to parallel code. Without joining, it would outlast that
-   * transaction's rollback in either case, so it is written again.
+   * The watch withdraws the sends and hooks of a manual transaction. Any other one that falls into its savepoint is written again after its rollback.
    * @param write submits one statement
    */
   repeatable(write: () => Promise<unknown>): Promise<unknown> {

@@ -23,6 +23,9 @@ import type { Frame, TransactionScope } from '../joining/transaction-scope.js';
 import { OpenTransaction } from '../../unit-of-work/open-transaction.js';
 import { isStrict, type IsolationLevel } from '../../../receiving/idempotency/isolation-level.js';
 import type { DatabaseTransactionOptions } from '../../unit-of-work/unit-of-work.js';
+import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
+import { outsideApplication } from '../../../connection/send-scope.js';
+import { FollowedParticipant } from '../joining/followed-participant.js';
 import type { KeyWaits } from './key-waits.js';
 import type { TransactionSession } from './transaction-session.js';
 
@@ -34,6 +37,7 @@ export interface TransactionOwner<Tx> extends HookOwner<Tx> {
   /** Whether the statements of the application's ordinary client join the transaction. */
   readonly joins: boolean;
   readonly keyWaits: KeyWaits;
+  readonly watch: TransactionWatch;
   /** Reports a statement of the ordinary client that does not join. */
   onBypass(): void;
 }
@@ -58,6 +62,8 @@ const STATEMENT_GRACE_MS = 1000;
 /** How long a cancel request, a ROLLBACK or a COMMIT after the time limit may take before the connection is given up. */
 const CLEANUP_MS = 5000;
 const RELEASED = 'the database connection was released while the transaction was still open, for example during shutdown';
+const NO_SECOND_CONNECTION =
+  'a method with the propagation REQUIRES_NEW or NOT_SUPPORTED needs a second database connection, but the pool has only one. Use a larger pool, or call it in database.afterCommit()';
 
 const ignore = () => undefined;
 
@@ -246,7 +252,7 @@ export class ManagedTransaction<Tx> extends OpenTransaction implements GuardedTr
   }
 
   joinedView(): unknown {
-    return this.connection?.view(this.gate.participant(false));
+    return this.connection?.view(new FollowedParticipant(this.gate.participant(false), this.server.dialect, this.owner));
   }
 
   join<T>(work: () => PromiseLike<T>, isolationLevel?: IsolationLevel): Promise<T> {
@@ -299,7 +305,8 @@ export class ManagedTransaction<Tx> extends OpenTransaction implements GuardedTr
   }
 
   outside<T>(work: () => T): T {
-    return this.owner.scope.run({ isSuspended: true }, work);
+    if (this.owner.adapter.poolSize === 1 && !this.state.isClosed) throw this.state.refuse(NO_SECOND_CONNECTION);
+    return outsideApplication(() => this.owner.scope.run({ isSuspended: true }, work));
   }
 
   override keepOpen<T>(write: Promise<T>): Promise<T> {

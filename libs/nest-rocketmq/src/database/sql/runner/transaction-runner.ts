@@ -18,8 +18,14 @@ import type { TransactionSession } from './transaction-session.js';
 import { ManagedTransaction, type Opening, type TransactionOwner } from './managed-transaction.js';
 import { scopeOf, type Frame } from '../joining/transaction-scope.js';
 import { untraced } from '../../../telemetry/untraced.js';
-import { CONNECTION_TIMEOUT_MS, TRANSACTION_TIMEOUT_MS, UPKEEP_TIMEOUT_MS } from '../../unit-of-work/unit-of-work.js';
-import type { UnitOfWork } from '../../unit-of-work/unit-of-work.js';
+import {
+  CONNECTION_TIMEOUT_MS,
+  KEPT,
+  TRANSACTION_TIMEOUT_MS,
+  UPKEEP_TIMEOUT_MS,
+  type Fate,
+  type UnitOfWork,
+} from '../../unit-of-work/unit-of-work.js';
 
 /** How far a transaction of `runOnce` came before it failed. */
 interface FailedRun<Won> {
@@ -104,6 +110,7 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
       adapter,
       clock,
       scope,
+      watch: this.watch,
       keyWaits: new KeyWaits(clock, this.slots, (work) => this.maintain(work)),
       waitMaxMs: connectionTimeoutMs,
       joins,
@@ -119,6 +126,10 @@ export class TransactionRunner<Tx> implements UnitOfWork<Tx> {
       this.adapter.current?.() ??
       (transaction?.status === 'open' || transaction?.isGuarded ? transaction.client : this.adapter.guard?.ambient?.current())
     );
+  }
+
+  fate(): Fate {
+    return this.managed?.effects.fate() ?? KEPT;
   }
 
   async afterCommit(work: () => unknown): Promise<void> {

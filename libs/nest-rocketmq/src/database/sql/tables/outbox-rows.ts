@@ -3,8 +3,15 @@ import { outboxStateOf } from '../../outbox/outbox-state.js';
 import type { Query } from '../base/database-adapter.js';
 import { textOf, type BacklogRow, type OutboxSql, type StoredRow } from '../base/dialect.js';
 import type { OutboxScope, OutboxState } from '../../../supervision/supervised-store.js';
-import type { FailedOutboxPage, OutboxAttributes, OutboxUpkeep, WaitingRanges } from '../../outbox/outbox-store.js';
-import { STATEMENT_ROWS } from './outbox-writer.js';
+import {
+  DOUBT_PREFIX,
+  type FailedOutboxPage,
+  type OutboxAttributes,
+  type OutboxMessage,
+  type OutboxUpkeep,
+  type WaitingRanges,
+} from '../../outbox/outbox-store.js';
+import { STATEMENT_ROWS, statementsOf } from './outbox-writer.js';
 import { rowScopeOf, SqlRelayRows, type KeepSent } from './relay-rows.js';
 
 const attributesOf = (row: StoredRow) => JSON.parse(textOf(row.attributes)) as OutboxAttributes;
@@ -50,6 +57,7 @@ export class OutboxRows implements OutboxUpkeep {
       waiting: Number(row.waiting),
       held: Number(row.held),
       failed: Number(row.failed),
+      doubtful: Number(row.doubtful),
       stuck: Number(row.stuck),
       stranded: Number(row.abandoned),
       strandedFor: textOf(row.abandoned_for ?? ''),
@@ -62,9 +70,33 @@ export class OutboxRows implements OutboxUpkeep {
     const messages = rows.slice(0, limit).map((row) => {
       const attributes = attributesOf(row);
       const about = { id: row.id, topic: textOf(row.topic), shardingKey: keyOf(row) ?? attributes.shardingKey, attributes };
-      return { ...about, error: textOf(row.last_error ?? ''), failedAt: new Date(Number(row.failed_ms)) };
+      const error = textOf(row.last_error ?? '');
+      return { ...about, error, failedAt: new Date(Number(row.failed_ms)), ...(error.startsWith(DOUBT_PREFIX) && { isDoubtful: true }) };
     });
     return { messages, next: rows.length > limit ? String(rows[limit - 1]?.position) : undefined };
+  }
+
+  async addFailed(messages: readonly OutboxMessage[], error: string): Promise<void> {
+    for (const rows of statementsOf(messages)) await this.sql.insertFailed(this.query, rows, error);
+  }
+
+  async loadFailed(scope: OutboxScope, ids: readonly string[]): Promise<OutboxMessage[]> {
+    const rows = await this.sql.failed(this.query, rowScopeOf(scope), { after: HELD_FIRST, limit: ids.length, ids, hasBody: true });
+    return rows.map((row) => {
+      return {
+        id: row.id,
+        topic: textOf(row.topic),
+        orderingKey: keyOf(row),
+        attributes: attributesOf(row),
+        body: Buffer.from(row.body ?? []),
+      };
+    });
+  }
+
+  /** Deletes some of the doubtful rows that have expired. @returns how many */
+  async purgeDoubtful(): Promise<number> {
+    const handles = await this.sql.expired(this.query, STATEMENT_ROWS);
+    return handles.length === 0 ? 0 : this.sql.resolve(this.query, handles, 'discard');
   }
 
   /** @returns how many of the ids belong to failed messages of the scope, and of `topic` if it is given */

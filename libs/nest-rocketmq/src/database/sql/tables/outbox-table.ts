@@ -66,6 +66,21 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     if (level === 'READ UNCOMMITTED') this.relayLevel = 'REPEATABLE READ';
   }
 
+  /** Also deletes the doubtful rows that nobody has retried. */
+  override async purge(signal?: AbortSignal): Promise<number> {
+    let total = await super.purge(signal);
+    for (let hasMore = this.mayReorder; hasMore && signal?.aborted !== true;) {
+      const count = await this.runner.maintain((query) => new OutboxRows(this.sql, query).purgeDoubtful(), UPKEEP_TIMEOUT_MS);
+      [total, hasMore] = [total + count, count > 0];
+    }
+    return total;
+  }
+
+  /** @throws InvalidInput */
+  assertStorable(message: OutboxMessage): void {
+    this.sql.assertStorable?.(message);
+  }
+
   /** Returns the function that adds the sends of a transaction which the application has opened with its library alone. */
   follow(followed: ApplicationTransaction): Append {
     const query = followed.connection ?? this.runner.queryIn(followed.client as Tx);
@@ -78,7 +93,6 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
       for (const step of steps.values()) await step.run(query);
     };
     const write: Append = async (messages, sequence) => {
-      for (const message of messages) this.sql.assertStorable?.(message);
       const rows = messages.map((message) => ({ ...message, sequence }));
       try {
         if (followed.state.isOpen) await appendRows(this.sql, query, rows, () => Promise.resolve(this.mayReorder ? steps : undefined));
@@ -93,10 +107,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     return (...call) => {
       const written = last.then(() => write(...call));
       last = written.catch(() => undefined);
-      if (!followed.hasStream) return written;
-      // The caller may not read on before its send has resolved, so only the commit waits for the row.
-      void followed.keepOpen(written.catch((error: unknown) => followed.fail(error)));
-      return Promise.resolve();
+      return written;
     };
   }
 
@@ -105,19 +116,19 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     const given = this.runner.managedBy(transaction);
     const [managed, query] = given === undefined ? [this.runner.managed, this.runner.queryIn(transaction)] : [given, given.query];
     const rows = sequence === undefined ? messages : messages.map((message) => ({ ...message, sequence }));
-    for (const message of messages) this.sql.assertStorable?.(message);
+    for (const message of messages) this.assertStorable(message);
     const isPostponed = managed !== undefined && (await this.postpone(managed, rows, sequence === undefined ? query : undefined));
     if (!isPostponed) await appendRows(this.sql, query, rows, () => this.commitStepsOf(transaction, query));
     if (managed === undefined || sequence === undefined) this.events.emit('append');
     else managed.onClose(this.reportEnd);
   }
 
-  /** Reads rows for a send that is waiting for the result. */
-  readPromptly<T>(read: (rows: OutboxUpkeep) => Promise<T>): Promise<T | undefined> {
+  /** For a send that is waiting for the result. */
+  withRowsPromptly<T>(work: (rows: OutboxUpkeep) => Promise<T>): Promise<T | undefined> {
     return onAnyConnection(
       this.runner.owner.adapter.watchedPool?.(),
-      (isWanted) => this[WITH_ROWS](async (rows) => (isWanted() ? read(rows) : undefined)),
-      (query) => read(new OutboxRows(this.sql, query)),
+      (isWanted) => this[WITH_ROWS](async (rows) => (isWanted() ? work(rows) : undefined)),
+      (query) => work(new OutboxRows(this.sql, query)),
     );
   }
 

@@ -45,7 +45,7 @@ class KeyOrder implements Unordered {
 }
 
 /** A statement ends with the row that reaches one of its limits. */
-function* statementsOf(messages: readonly OutboxMessage[]): Generator<OutboxRow[]> {
+export function* statementsOf(messages: readonly OutboxMessage[]): Generator<OutboxRow[]> {
   let rows: OutboxRow[] = [];
   let bytes = 0;
   for (const [at, { id, topic, body, orderingKey, attributes }] of messages.entries()) {
