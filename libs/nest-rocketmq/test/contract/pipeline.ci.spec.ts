@@ -22,6 +22,7 @@ import { RocketMQTesting } from 'nest-rocketmq/testing';
 import {
   catchError,
   concatWith,
+  defer,
   EMPTY,
   finalize,
   lastValueFrom,
@@ -341,10 +342,13 @@ describe.each<Place>([
 
   const envelope = (next: CallHandler) => next.handle().pipe(map((data: unknown) => ({ data })));
   const recovering = (value: unknown) => (next: CallHandler) => next.handle().pipe(catchError(() => of(value)));
-  /** Fails once for each message, and then has the result in its cache. */
+  /** Fails once for each message, and then has the result in its cache. Early releases of Nest 10 only subscribe again, without calling it. */
   const failingOnce = (): Intercept => {
     const seen = new WeakSet<object>();
-    return () => (seen.has(currentDelivery()!) ? of(1) : (seen.add(currentDelivery()!), failing));
+    return () => {
+      const delivery = currentDelivery()!;
+      return defer(() => (seen.has(delivery) ? of(1) : (seen.add(delivery), failing)));
+    };
   };
   const repeating: Intercept = (next) => next.handle().pipe(retry(1));
   it.each<[string, string, Intercept[]]>([
