@@ -44,7 +44,7 @@ it.each(['postgres', 'mysql'] as const)(
       });
       expect([await ask('new', 1)]).toEqual(await bookings(1));
       await expect(ask('new', 1)).rejects.toThrow(AlreadyHandledError);
-      expect(await askFromOld(1)).toMatchObject({ error: { code: 'ROCKETMQ_ALREADY_HANDLED' } });
+      expect(await askFromOld(1)).toMatchObject({ error: { name: 'AlreadyHandledError' } });
 
       const migration = await eventually(
         'the warning',
