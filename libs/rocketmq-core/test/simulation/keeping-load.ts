@@ -33,7 +33,7 @@ const bodyOf = ({ body }: MessageExt) => body.toString().trimEnd();
 export class KeepingLoad {
   /** Set once a disk has been full. Backlogs may then be lost, and letters may change their order. */
   hadFullDisk = false;
-  /** Whether a broker has reported that it has deleted a backlog. */
+  /** Whether a broker has reported that it has deleted a backlog, or made dead letters of it. */
   private hasReportedLoss = false;
   private readonly sender: Sender;
   /** By queue id, in order: the acknowledged letters that nobody has tried to resend. */

@@ -288,7 +288,7 @@ export class Simulation {
 
   private auditLog(host: string, message: string, fields: Parameters<Logger['log']>[2]): void {
     if (message === 'deleted a commit log file') this.auditor.expire(host, Number(fields?.minOffset));
-    if (message.startsWith('retention has deleted')) this.workload.keeping?.noteLoss(host);
+    if (message.includes('had not consumed')) this.workload.keeping?.noteLoss(host);
     if (message === 'the sync-state set has changed') this.auditor.checkMembers();
     if (reportsDamage(message) && !this.machines.some((one) => one.host === host && one.isDamaged))
       this.auditor.fail(`false alarm at ${host}: ${message} ${JSON.stringify(fields)}`);

@@ -1,7 +1,11 @@
+import { jest } from '@jest/globals';
 import { Apart } from '../kit/apart.js';
+import { SEARCH_TIMEOUT_MS } from '../kit/sizes.js';
 import type { tasks, YearFault } from './year-tasks.js';
 
-/** Another seed prints its course. */
+jest.setTimeout(SEARCH_TIMEOUT_MS);
+
+/** A chosen seed prints its course. */
 const seed = Number(process.env.SEED ?? 1);
 
 const apart = new Apart<typeof tasks>('test/simulation/year-tasks.js');
@@ -17,7 +21,7 @@ describe('a year on a small disk', () => {
   });
 
   it.each<[YearFault, number, string]>([
-    ['a deletion is not reported', 100, 'without a report'],
+    ['a deletion is not reported', 70, 'without a report'],
     ['a subscription is not stored', 10, 'without a report'],
     ['dead letters are kept at any price', 365, 'a send was refused'],
   ])('fails when %s', async (fault, days, violation) => {

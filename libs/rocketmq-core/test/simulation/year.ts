@@ -135,9 +135,9 @@ export class Year {
         throw new Error(`on day ${this.day}, a send was refused: ${String(error)}`);
       });
     }
-    await this.scheduler.advance(1200);
+    await this.scheduler.advance(100);
     this.set.skipNight();
-    await this.scheduler.advance(1200);
+    await this.scheduler.advance(1000);
   }
 
   /** Every group returns and gets its letters again. What it still lacks then must have been reported. @param isUnread whether nobody reads the clicks */
