@@ -8,9 +8,11 @@ type Declaration = Exclude<NonNullable<RocketMQConnectionOptions['topics']>[numb
 /** Brokers create the topics of dead letters and retries themselves. */
 const isOfTheBroker = (topic: string): boolean => topic.startsWith('%');
 
-/** The entries of the option `topics`. A configuration file may give a name as a number. */
-export const sentTopics = ({ topics = [] }: RocketMQConnectionOptions): readonly Declaration[] =>
-  topics.map((one) => (typeof one === 'object' ? one : { topic: String(one) }));
+/** The entries of the option `topics`, and those that features have added. A configuration file may give a name as a number. */
+export const sentTopics = (
+  { topics = [] }: RocketMQConnectionOptions,
+  added: RocketMQConnectionOptions['topics'] = [],
+): readonly Declaration[] => [...topics, ...added].map((one) => (typeof one === 'object' ? one : { topic: String(one) }));
 
 /**
  * The topics of the listeners and those that the application sends to, each once and with the settings for its creation.

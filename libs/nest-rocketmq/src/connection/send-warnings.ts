@@ -32,6 +32,7 @@ export class SendWarnings {
   constructor(
     private readonly options: RocketMQConnectionOptions,
     private readonly listeners: () => readonly ListenerSettings[],
+    private readonly featureTopics?: RocketMQConnectionOptions['topics'],
   ) {}
 
   check({ topic, tag }: OutgoingAbout, options: Pick<SendOptions, 'shardingKey' | 'selector'>, isTransactional: boolean): void {
@@ -82,7 +83,10 @@ export class SendWarnings {
   }
 
   private checkTopic(topic: string): void {
-    const known = [...this.listeners().flatMap(({ topics }) => topics), ...sentTopics(this.options).map((one) => one.topic)];
+    const known = [
+      ...this.listeners().flatMap(({ topics }) => topics),
+      ...sentTopics(this.options, this.featureTopics).map((one) => one.topic),
+    ];
     const meant = intendedName(topic, known);
     if (meant !== undefined)
       this.logger.warn(
@@ -120,6 +124,6 @@ export class SendWarnings {
   }
 
   private declarationsOf(topic: string) {
-    return sentTopics(this.options).filter((one) => one.topic === topic);
+    return sentTopics(this.options, this.featureTopics).filter((one) => one.topic === topic);
   }
 }
