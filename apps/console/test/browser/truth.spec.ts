@@ -325,7 +325,7 @@ describe('the console', () => {
     const consumer = await traffic.consume('doomed', { doomed: '*' }, () => ((failures += 1), { retry: true, delayMs: 600_000 }));
     await expectSoon(() => Promise.resolve(failures), 3);
     await consumer.shutdown();
-    await viewer.open('groups/doomed');
+    await viewer.open('groups?group=doomed');
     await viewer.click('Delete');
     for (const line of ['Waiting retries: 3', 'Pending dead letters: 2']) await viewer.sees(line);
     await isRefused({ 'Type the name to confirm': 'doomed' }, 'group doomed was not deleted');
@@ -338,7 +338,7 @@ describe('the console', () => {
   it('counts the delayed messages of a topic before it deletes them, and does not promise them afterwards', async () => {
     await traffic.createTopic('fleeting');
     await traffic.send('fleeting', numbered('fleeting', 3), { delayMs: 600_000 });
-    await viewer.open('topics/fleeting');
+    await viewer.open('topics?topic=fleeting');
     await inChineseOnPhone(async () => {
       await viewer.click('删除');
       await viewer.sees('延时消息：3');
