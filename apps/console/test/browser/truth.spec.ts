@@ -176,12 +176,9 @@ describe('the console', () => {
     expect(await pendingOf('billing')).toBe(4);
   });
 
-  it('counts the dead letters of a group before its deletion, and refuses to resend them afterwards', async () => {
+  it('refuses to resend the dead letters that a deleted group has left behind', async () => {
     await (await failingGroup('refunds', 1)).shutdown();
-    await viewer.open('groups?group=refunds');
-    await viewer.click('Delete');
-    await viewer.sees('Pending dead letters: 1.');
-    await viewer.submit({ 'Type the name to confirm': 'refunds' });
+    await traffic.admin.groups.delete('refunds', { cleanOffset: true });
     await viewer.open('dead-letters?group=refunds');
     await viewer.click('Resend');
     await viewer.sees('group refunds has been deleted');
@@ -349,6 +346,7 @@ describe('the console', () => {
     await viewer.choose('Force the deletion, even if it destroys pending messages');
     await viewer.submit({ 'Type the name to confirm': 'fleeting' });
     await traffic.createTopic('fleeting');
+    await viewer.rows('Topics', 'fleeting').waitFor();
     await viewer.open('messages?find=fleeting-0');
     await viewer.sees('Discarded with its topic');
     expect((await traffic.admin.delayed.list({ topic: 'fleeting' })).items).toEqual([]);

@@ -80,6 +80,10 @@ const proxyFailures = [
   { remark: /^wait response on the channel <\S+> timeout/, reason: 'timeout', sent: true },
 ] as const;
 
+/** Apache's proxy also says this of a topic whose brokers are away, because it cannot read the topic's type then. */
+export const lacksTopicType = (attempt: Attempt): boolean =>
+  attempt.kind === 'refused' && attempt.remark?.startsWith('TopicMessageType validate failed, the expected type is UNSPECIFIED') === true;
+
 /** Such an answer counts as if this client had lost the broker itself. */
 function lostBehindProxy({ code, remark = '' }: SendAnswer): Attempt | undefined {
   const found = code === ResponseCode.SYSTEM_ERROR ? proxyFailures.find((failure) => failure.remark.test(remark)) : undefined;

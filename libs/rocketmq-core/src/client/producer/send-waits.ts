@@ -13,6 +13,7 @@ import {
   hasWrongRoute,
   isDiskFull,
   isQueueGone,
+  lacksTopicType,
   missesRequester,
   suggestsAbsence,
   suggestsFailover,
@@ -106,7 +107,7 @@ export class SendWaits {
     const othersLeft = send.countedAttempts < attemptsMax;
     const { requester } = send.hints;
     if (requester !== undefined && missesRequester(attempt)) return this.waitsForRequester(send, requester, othersLeft);
-    if (!othersLeft && this.mayWait(send, attempt)) return this.waitsForBroker(send, attempt);
+    if ((!othersLeft || lacksTopicType(attempt)) && this.mayWait(send, attempt)) return this.waitsForBroker(send, attempt);
     if (this.needsPause(attempt, send.target, othersLeft)) return this.backsOff(send, attempt);
     return (await this.continues(send, attempt, attemptsMax)) || (this.awaitsBroker(send, attempt) && this.backsOff(send, attempt));
   }
@@ -167,6 +168,7 @@ export class SendWaits {
   private mayWait(send: SendProgress, attempt: Attempt): boolean {
     if (!this.hasWaitLeft(send)) return false;
     if (send.possibleCopies > 0 && this.parts.settings.retryTimesWhenSendFailed === 0) return false;
+    if (lacksTopicType(attempt)) return (send.hints.waitForBrokerMs ?? 0) > 0;
     return attempt.kind === 'broken' ? attempt.error.retriable : suggestsAbsence(attempt) && this.mayRetry(attempt);
   }
 
