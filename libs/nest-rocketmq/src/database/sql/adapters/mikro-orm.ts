@@ -2,6 +2,7 @@
 import { InvalidInput } from 'rocketmq-core/client';
 import { JoinRefusedError } from '../../../common/errors.js';
 import { isolationLevelIn } from '../../../receiving/idempotency/isolation-level.js';
+import type { ApplicationTransaction } from '../../unit-of-work/application-transaction.js';
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import { ADAPTED_POOL } from '../../unit-of-work/unjoined-clients.js';
 import { splitStatement, type DatabaseAdapter } from '../base/database-adapter.js';
@@ -61,14 +62,23 @@ async function driverPoolAdapter({ driver, config }: Orm): Promise<unknown> {
 
 function interceptDriver({ driver, em }: Orm, find: FindTransaction, watch: TransactionWatch): void {
   const connection = driver.getConnection();
+  // While MikroORM sets a savepoint, its current entity manager has no transaction, so the watch would not find that one.
+  const followedBy = new WeakMap<object, ApplicationTransaction | undefined>();
+  const nest = (parent: object, work: Method, run: (work: Method) => Promise<unknown>) => {
+    const followed = followedBy.get(parent);
+    return watch.nest((context) => (followedBy.set(context as object, followed), work(context)), run, followed);
+  };
   // A replica cannot see the writes of an open transaction.
   wrapMethod(driver, 'getConnection', (get, type) => get(type === 'read' && find() !== undefined ? 'write' : type));
   // Both `em.transactional` and `flush` open their transactions with this method.
   wrapMethod(connection, 'transactional', async (begin, work: Method, options?: TransactionOptions) => {
     const [outer, run] = [find(), (callback: Method = work) => begin(callback, options) as Promise<unknown>];
     const isSuspended = () => options?.propagation !== undefined && em.getTransactionContext() === undefined;
+    const onBegun = (followed: ApplicationTransaction) => void followedBy.set(followed.client as object, followed);
     const alone = () =>
-      options?.ctx ? watch.nest(work, run) : watch.open(work, run, { isReadOnly: options?.readOnly, isCurrent: () => !isSuspended() });
+      options?.ctx
+        ? nest(options.ctx, work, run)
+        : watch.open(work, run, { isReadOnly: options?.readOnly, isCurrent: () => !isSuspended(), onBegun });
     if (outer !== undefined && options?.propagation === 'requires_new') return outer.outside(alone);
     const level = isolationLevelIn(String(options?.isolationLevel));
     return outer?.route(() => (options?.ctx ? outer.nest(() => run()) : outer.enclose(() => run(), level)), alone) ?? alone();
