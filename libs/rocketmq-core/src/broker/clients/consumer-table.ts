@@ -17,8 +17,6 @@ type GroupTraits = Pick<ConsumerData, 'consumeType' | 'messageModel' | 'consumeF
 /** A consumer group with at least one connection. As Java: ConsumerGroupInfo. */
 export interface ConsumerGroup extends GroupTraits {
   readonly name: string;
-  /** The monotonic time since which it has had members. */
-  readonly sinceMs: number;
   readonly members: ReadonlyMap<number, Member>;
   /** By connection. The members differ while a deployment changes between pulling and popping. */
   readonly consumeTypes: ReadonlyMap<number, ConsumerData['consumeType']>;
@@ -80,7 +78,7 @@ export class ConsumerTable {
 
   /** @returns whether a member joined, or a topic was added or removed */
   register({ member, data, keepSubscriptions = false }: ConsumerRegistration): boolean {
-    const group = this.groups.get(data.groupName) ?? this.newGroup(data, member.lastHeartbeatMs);
+    const group = this.groups.get(data.groupName) ?? this.newGroup(data);
     group.consumeType = data.consumeType;
     group.messageModel = data.messageModel;
     group.consumeFromWhere = data.consumeFromWhere;
@@ -235,11 +233,10 @@ export class ConsumerTable {
     });
   }
 
-  private newGroup(data: ConsumerData, sinceMs: number): Group {
+  private newGroup(data: ConsumerData): Group {
     const { groupName: name, consumeType, messageModel, consumeFromWhere } = data;
     const group: Group = {
       name,
-      sinceMs,
       consumeType,
       messageModel,
       consumeFromWhere,
