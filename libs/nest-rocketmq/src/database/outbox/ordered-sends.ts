@@ -160,15 +160,19 @@ export class OrderedSends implements SendOrder<RocketMQConnection> {
       } catch (error) {
         this.failure = error;
       }
-      if (this.hasNews || this.calls.size === 0) continue;
-      const paused = Promise.withResolvers<void>();
-      const timer = this.clock.after(delayMs, (this.wake = paused.resolve));
-      await paused.promise;
-      timer.cancel();
-      delayMs = this.hasNews ? FIRST_LOOK_MS : Math.min(2 * delayMs, LAST_LOOK_MS);
+      delayMs = await this.pause(delayMs);
     }
     this.parts.events.off('batch', this.lookNow);
     this.looking = undefined;
+  }
+
+  /** @returns the length of the next pause */
+  private async pause(delayMs: number): Promise<number> {
+    if (this.hasNews || this.calls.size === 0) return delayMs;
+    const { promise, resolve } = Promise.withResolvers<number>();
+    const timer = this.clock.after(delayMs, () => resolve(Math.min(2 * delayMs, LAST_LOOK_MS)));
+    this.wake = () => resolve(FIRST_LOOK_MS);
+    return promise.finally(() => timer.cancel());
   }
 
   /** After an outage, the relay may pause for a minute. Its next poll may also be far away if another process has added the rows. */

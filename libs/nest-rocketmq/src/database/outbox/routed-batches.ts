@@ -143,13 +143,16 @@ export class RoutedBatches {
     const knownError = routes.errorOf(route);
     // A delayed message must not hold back its key, so it fails at once and thereby leaves the order.
     const mustLeave = entry.mayBeDelayed && entry.orderingKey !== undefined && !entry.isTried;
-    const isPrompted = this.prompted.delete(entry.orderingKey) && isFirst && entry.isReserved !== true && !busy.has(route.name);
-    if (isPrompted && !mustLeave) plans.set(entry.id, { route, isProbe: knownError !== undefined });
+    if (this.takePrompt(entry, route, isFirst) && !mustLeave) plans.set(entry.id, { route, isProbe: knownError !== undefined });
     else if (knownError !== undefined && !mustLeave) routes.addWaiting(route, entry, isFirst);
     else if (entry.waitMs > 0) this.schedule.retryIn(entry.waitMs, entry.position);
     else if (knownError === undefined && busy.has(route.name)) this.waitFor(route, entry);
     else plans.set(entry.id, { route, isProbe: false, knownError });
     return plans.has(entry.id);
+  }
+
+  private takePrompt({ orderingKey, isReserved }: OutboxEntry, route: Route, isFirst: boolean): boolean {
+    return this.prompted.delete(orderingKey) && isFirst && isReserved !== true && !this.busy.has(route.name);
   }
 
   private waitFor({ name }: Route, { position }: OutboxEntry): void {

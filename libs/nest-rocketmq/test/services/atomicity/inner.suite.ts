@@ -157,7 +157,7 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
       expect(await world.count('rocketmq_outbox')).toBe(1);
     });
 
-    it("keeps sends and hooks through a query runner's rollback, as code without the module does", async () => {
+    it("holds sends back after a query runner's rollback, and keeps hooks, if their code has only begun its transaction", async () => {
       const service = await start({ relay: {} });
       const { database, template } = service;
       const hooks: number[] = [];
@@ -175,7 +175,8 @@ export function innerTransactionsOfTypeOrm(world: World, rival: () => Library): 
         await template.send(world.topic, 4, { shardingKey: 'a' });
       });
       await service.outboxSent();
-      expect([await written(), await world.published(), hooks]).toEqual([[], [1, 3, 4], [1, 3]]);
+      expect([await written(), await world.published(), hooks]).toEqual([[], [4], [1, 3]]);
+      await eventually(async () => (await service.outbox.listFailed()).messages.length === 3);
     });
 
     describe('whose callback fails after another connection has committed a row', () => {

@@ -189,7 +189,7 @@ export function sequelizeDetails(world: World, url: () => string): void {
     { end: 'commit', sent: ['hook', 'late', 'late'] },
     { end: 'rollback', sent: ['hook'] },
   ])('lets a late send follow the $end of a transaction of useCLS', async ({ end, sent }) => {
-    const { database, template } = await world.start(READ_COMMITTED);
+    const { database, template, outbox } = await world.start(READ_COMMITTED);
     const sends: (() => Promise<unknown>)[] = [];
     const sendLater = () => Promise.resolve(sends.push(AsyncLocalStorage.bind(() => template.send(world.topic, 'late'))));
     await withCls(async () => {
@@ -198,8 +198,8 @@ export function sequelizeDetails(world: World, url: () => string): void {
       await database.afterCompletion(() => template.send(world.topic, 'hook'));
       if (end === 'rollback') throw refusal;
     });
-    const results = await Promise.all(sends.map((send) => send().catch((error: unknown) => error)));
-    expect(results.filter((result) => result instanceof TransactionEndedError)).toHaveLength(3 - sent.length);
+    await Promise.all(sends.map((send) => send()));
+    expect((await outbox.listFailed()).messages).toHaveLength(3 - sent.length);
     expect((await world.published<string>()).sort()).toEqual(sent);
   });
 
