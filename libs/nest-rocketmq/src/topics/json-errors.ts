@@ -1,4 +1,5 @@
 // JSON would write the enumerable fields of an error. They lack its message, but may hold a statement with its parameters, or a request with its token.
+import { types } from 'node:util';
 import { withoutPasswords } from 'rocketmq-core/internal/base';
 import { isError } from '../common/errors.js';
 import { queryErrorText, withQueryCause } from '../common/query-errors.js';
@@ -20,4 +21,45 @@ export const needsPlainForm = (value: unknown): value is Error =>
 export function withPlainErrors(this: Readonly<Record<string, unknown>>, key: string, value: unknown): unknown {
   const error = [this[key], value].find(needsPlainForm);
   return error === undefined ? value : plainErrorOf(error);
+}
+
+/** Bounds the recursion, because entities can refer to each other through fields that are never written. */
+const DEPTH_MAX = 100;
+
+/** Replaces the errors in a value with their plain form. Only the objects that lead to an error are copied, and they keep their classes. */
+export function copyWithPlainErrors(root: unknown): unknown {
+  const copies = new Map<object, unknown>();
+  const copyOf = (value: unknown, depth: number): unknown => {
+    if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || depth > DEPTH_MAX) return value;
+    if (needsPlainForm(value)) return plainErrorOf(value);
+    if (!copies.has(value)) {
+      // The first entry ends a cycle.
+      copies.set(value, value);
+      copies.set(
+        value,
+        withMembers(value, (member) => copyOf(member, depth + 1)),
+      );
+    }
+    return copies.get(value);
+  };
+  return copyOf(root, 0);
+}
+
+/** Calls no getter, which could load a lazy relation. @returns the object itself if no member changes */
+function withMembers(object: object, change: (member: unknown) => unknown): object {
+  if (Array.isArray(object) || types.isSet(object) || types.isMap(object)) {
+    const members: unknown[] = [...(object as Iterable<unknown>)];
+    const changed = members.map(change);
+    if (changed.every((member, at) => Object.is(member, members[at]))) return object;
+    return types.isMap(object) ? new Map(changed as [unknown, unknown][]) : changed;
+  }
+  const fields = Object.getOwnPropertyDescriptors(object);
+  let hasChanged = false;
+  for (const field of Object.values<PropertyDescriptor>(fields)) {
+    const value: unknown = field.enumerable === true ? change(field.value) : field.value;
+    if (Object.is(value, field.value)) continue;
+    field.value = value;
+    hasChanged = true;
+  }
+  return hasChanged ? (Object.create(Object.getPrototypeOf(object) as object | null, fields) as object) : object;
 }

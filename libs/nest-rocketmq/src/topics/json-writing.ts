@@ -49,7 +49,8 @@ function nonFiniteLoss(search: Search): Loss | undefined {
 }
 
 function notesError(value: object, search: Search): boolean {
-  const isFound = Object.getPrototypeOf(value) !== Object.prototype && needsPlainForm(value);
+  // The exact test is a native call, which only an object from another realm needs.
+  const isFound = (value instanceof Error || !(value instanceof Object)) && needsPlainForm(value);
   search.hasError ||= isFound;
   return isFound;
 }

@@ -1,8 +1,17 @@
 import 'reflect-metadata';
-import { ClassSerializerInterceptor, Injectable, Logger, Module, Scope, SerializeOptions, type CallHandler } from '@nestjs/common';
+import {
+  ClassSerializerInterceptor,
+  Controller,
+  Injectable,
+  Logger,
+  Module,
+  Scope,
+  SerializeOptions,
+  type CallHandler,
+} from '@nestjs/common';
 import { APP_INTERCEPTOR, NestFactory } from '@nestjs/core';
 import { Exclude, Expose } from 'class-transformer';
-import { Ack, Reject, RocketMQListener, RocketMQModule, RocketMQTemplate } from '../../src/index.js';
+import { Ack, Reject, RocketMQListener, RocketMQModule, RocketMQServer, RocketMQTemplate } from '../../src/index.js';
 import { RocketMQTesting } from '../../testing/index.js';
 import { map, of } from 'rxjs';
 
@@ -52,3 +61,37 @@ it.each([
     expect(replies).toEqual([{ id: 1, role: 'owner' }, { id: 1, role: 'owner' }, null, 'locked', 'Internal server error']);
   },
 );
+
+it.each(['provider', 'controller'])('hides the fields of an error in the reply of a %s from the serializer', async (place) => {
+  const request: Record<string, unknown> = { authorization: 'Bearer secret' };
+  request.socket = { request };
+  const error = Object.assign(new Error('hang up'), { code: 'ECONNRESET', request });
+  class Report extends User {
+    failures = [{ error }];
+    byHost = new Map([['bank', error]]);
+    @Exclude() self = this;
+  }
+  const report = new Report();
+  @(place === 'provider' ? Injectable() : Controller())
+  class Reports {
+    @RocketMQListener({ topic: `reports-${place}`, group: `reports-${place}` })
+    find() {
+      return report;
+    }
+  }
+  @Module({
+    imports: [RocketMQModule.forRoot({ ...testing.connectionOptions, ensureTopics: 'create' })],
+    providers: [{ provide: APP_INTERCEPTOR, useClass: ClassSerializerInterceptor }, ...(place === 'provider' ? [Reports] : [])],
+    controllers: place === 'provider' ? [] : [Reports],
+  })
+  class App {}
+  const app = await NestFactory.create(App, { logger: false, abortOnError: false });
+  app.connectMicroservice({ strategy: app.get(RocketMQServer) }, { inheritAppConfig: true });
+  await app.startAllMicroservices();
+  await app.init();
+  const reply = await app.get(RocketMQTemplate).sendAndReceive(`reports-${place}`, 1, { timeoutMs: 20_000 }).catch(String);
+  await app.close();
+  const plain = { name: 'Error', message: 'hang up', code: 'ECONNRESET' };
+  expect(reply).toEqual({ id: 1, failures: [{ error: plain }], byHost: { bank: plain } });
+  expect(report.failures[0]?.error).toBe(error);
+});

@@ -1,7 +1,8 @@
 // Global interceptors do not apply to providers, because most are written for HTTP. A serializer is not, and it hides fields such as passwords.
 import type { NestInterceptor } from '@nestjs/common';
-import { filter } from 'rxjs';
+import { filter, map } from 'rxjs';
 import { isOutcome, outcomeIn } from '../../listener/outcome.js';
+import { copyWithPlainErrors } from '../../topics/json-errors.js';
 
 /** Recognized by name, because Nest 10 and 11 lack the second one. */
 const SERIALIZERS = ['ClassSerializerInterceptor', 'StandardSchemaSerializerInterceptor'];
@@ -14,3 +15,12 @@ export const isSerializer = (type: unknown): boolean =>
 export const withoutOutcomes: NestInterceptor = {
   intercept: (_, next) => next.handle().pipe(filter((value: unknown) => !isOutcome(outcomeIn(value) ?? value))),
 };
+
+const plainErrors: NestInterceptor = {
+  intercept: (_, next) =>
+    next.handle().pipe(map((value: unknown) => (outcomeIn(value) === undefined ? copyWithPlainErrors(value) : value))),
+};
+
+/** A serializer copies the fields of an error into a plain object, in which the codec would not recognize a statement or a token. */
+export const withPlainErrorsForSerializers = (chain: readonly NestInterceptor[]): NestInterceptor[] =>
+  chain.flatMap((one) => (isSerializer(one.constructor) ? [one, plainErrors] : one));

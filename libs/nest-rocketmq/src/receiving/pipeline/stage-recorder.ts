@@ -14,6 +14,7 @@ import { isRocketMQContext } from '../../listener/rocketmq.context.js';
 import { lastValueOf, noteEmitted } from './delivery-end.js';
 import { isMethodRecorder, methodRecorder } from './method-recorder.js';
 import { recordingArgument } from './parameter-recorder.js';
+import { withPlainErrorsForSerializers } from './reply-serializer.js';
 
 /** The private fields of a creator. */
 type Consumers = { guardsConsumer: GuardsConsumer; interceptorsConsumer: InterceptorsConsumer; pipesConsumer: PipesConsumer };
@@ -57,8 +58,9 @@ class WatchedHandler implements CallHandler {
 
 /** Makes our interceptor the innermost one, wherever the decorators have put it. Nothing is known about the method of a handler that lacks it. */
 function recordedChain(given: readonly NestInterceptor[], state: CallState): NestInterceptor[] {
-  const chain = given.filter((one) => !isMethodRecorder(one));
-  state.stage = chain.length < given.length ? 'interceptors' : 'unknown';
+  const others = given.filter((one) => !isMethodRecorder(one));
+  state.stage = others.length < given.length ? 'interceptors' : 'unknown';
+  const chain = state.response === undefined ? others : withPlainErrorsForSerializers(others);
   if (state.stage === 'interceptors') chain.push(methodRecorder);
   // The recorder notes its own results, so the last two need no watching.
   return chain.map((one, at) => (at >= chain.length - 2 && state.stage === 'interceptors' ? one : new WatchedInterceptor(one, state)));
