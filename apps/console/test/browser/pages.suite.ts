@@ -247,8 +247,7 @@ export function pagesSuite(server: ClusterKind): void {
       expect(await config()).toMatchObject({ consumeEnable: false, retryMaxTimes: 3 });
 
       await viewer.click('Delete');
-      await viewer.sees('Messages in stock that warehouse has not consumed: 8');
-      await viewer.choose('Force the deletion, even if it destroys pending messages');
+      await viewer.sees('Messages in stock that warehouse has not consumed: 8').then(() => viewer.choose(/^Force the deletion/));
       await viewer.submit({ [confirmation]: 'warehouse' });
       expect(await config()).toBeUndefined();
     });

@@ -16,7 +16,6 @@ import { isAccepted } from '../sending/append-reply.js';
 import { draftOf } from '../sending/draft-of.js';
 import { deadLetterProperties, retryProperties } from '../sending/redelivered-properties.js';
 import type { RedeliveryTopics } from '../sending/redelivery-topics.js';
-import type { StatsTable } from '../stats/stats-table.js';
 import type { UnsavedTopics } from '../tables/unsaved-topics.js';
 import { type BacklogScan, bySubscription, type QueueBacklog } from './backlog-scan.js';
 import { messagesOf } from './expired-backlogs.js';
@@ -27,7 +26,7 @@ export interface BacklogLettersOptions {
   readonly gate: Pick<LetterGate, 'append'>;
   readonly redeliveryTopics: Pick<RedeliveryTopics, 'deadLetterQueue'>;
   readonly unsaved: Pick<UnsavedTopics, 'pendingOf'>;
-  readonly stats: Pick<StatsTable, 'countDeadLetter'>;
+  readonly stats: { countDeadLetter(group: string, topic: string): void };
   readonly identity: () => BrokerIdentity;
   readonly logger: Logger;
 }

@@ -11,9 +11,9 @@ import {
   RETRY_REASON,
   SendMessage,
   stateMessage,
+  topicOfPopRetry,
 } from '../../../../protocol/index.js';
 import { COMPRESSION_FLAGS, deliveryProperties } from '../../../consumer/push/delivery/redelivery.js';
-import { failedTopicOf } from '../../../dead-letters/dead-letter.js';
 import { INNER_PRODUCER_GROUP } from '../../../reserved-names.js';
 import type { AdminCallLimits } from '../../admin-call.js';
 import type { BrokerAddress } from '../../cluster-result.js';
@@ -111,8 +111,10 @@ async function copyOnce(
   // The reason of the last retry is the only one that a letter has when it has used up its attempts.
   for (const name of deliveryProperties) if (name !== RETRY_REASON) properties.delete(name);
   // These properties name the group that has failed, or its POP retry topic.
-  const failedTopic = source.group === target.group ? undefined : failedTopicOf(source.group, letter);
-  if (failedTopic !== undefined) properties.set(PropertyName.RETRY_TOPIC, failedTopic);
+  for (const name of source.group === target.group ? [] : [PropertyName.RETRY_TOPIC, PropertyName.DLQ_ORIGIN_TOPIC]) {
+    const failedTopic = topicOfPopRetry(source.group, properties.get(name) ?? '');
+    if (failedTopic !== undefined) properties.set(name, failedTopic);
+  }
   if (properties.get(PropertyName.ORIGIN_GROUP) === source.group) properties.set(PropertyName.ORIGIN_GROUP, target.group);
   const header = {
     ...HEADER,
