@@ -158,7 +158,9 @@ async function start({ traceIdGenerator, rpc, isInstrumented = true, isStandalon
 /** Starts an application with Observe, and sends one message to each topic. */
 async function observed(setup: Setup, sent: readonly string[]) {
   const started = await start(setup);
-  for (const topic of sent) await started.app.get(RocketMQTemplate).send(topic, 1);
+  // In two queues, a duplicate could meet its original in progress, and would be delivered once more.
+  const optionsOf = (topic: string) => (topic.endsWith('duplicate') ? { shardingKey: 'one' } : {});
+  for (const topic of sent) await started.app.get(RocketMQTemplate).send(topic, 1, optionsOf(topic));
   return { ...started, ends: await started.endsOf(sent.length) };
 }
 
