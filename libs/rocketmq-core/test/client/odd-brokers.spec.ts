@@ -102,16 +102,20 @@ describe('client of a scripted broker', () => {
     expect(await patient.send(message)).toMatchObject({ status: 'SEND_OK' });
   });
 
-  it("waits while Apache's proxy has forgotten the type of a topic, but only with waitForBrokerMs", async () => {
+  it("waits while Apache's proxy has forgotten the type of a topic, but only with waitForBrokerMs or if nobody would see the failure", async () => {
     const store = broker.send;
     const remark = 'TopicMessageType validate failed, the expected type is UNSPECIFIED, but actual type is NORMAL';
     let refusals = 8;
     broker.send = (request) => ((refusals -= 1) >= 0 ? { code: ResponseCode.MESSAGE_ILLEGAL, remark } : store(request));
     const message = { topic: 'T', body: 'x' };
-    expect(await failureOf((await produce()).send(message))).toMatchObject({ reason: 'refused', attempts: 1 });
+    const plain = await produce();
+    expect(await failureOf(plain.send(message))).toMatchObject({ reason: 'refused', attempts: 1 });
     const patient = client.producer({ group: 'patient', waitForBrokerMs: 60_000 });
     await patient.start();
     expect(await patient.send(message)).toMatchObject({ status: 'SEND_OK' });
+    refusals = 2;
+    const patience = { waitMs: 60_000, isObserved: () => false };
+    expect(await plain.send(message, { patience })).toMatchObject({ status: 'SEND_OK' });
   });
 
   it('does not know what became of a message when the caller gives up', async () => {

@@ -21,7 +21,10 @@ export type Verdict = OutboxFailure & { readonly cause: unknown } & (
 export const isDelayRefused = (error: unknown) =>
   isSendFailed(error) && error.reason === 'refused' && /timer message|has no timer|max delay/.test(error.message);
 
-const isRefusedForGood = (error: unknown) => isInvalidInput(error) || (isSendFailed(error) && error.responseCode === MESSAGE_ILLEGAL);
+/** Apache's proxy uses the same code while it cannot read the type of a topic, because the topic is missing or its brokers are away. */
+const isRefusedForGood = (error: unknown) =>
+  isInvalidInput(error) ||
+  (isSendFailed(error) && error.responseCode === MESSAGE_ILLEGAL && !error.message.includes('the expected type is UNSPECIFIED'));
 
 /**
  * Clients do not know the longest delay of a broker. Offering the message whenever a power of two in seconds remains finds it in a few attempts. These

@@ -168,7 +168,7 @@ export class SendWaits {
   private mayWait(send: SendProgress, attempt: Attempt): boolean {
     if (!this.hasWaitLeft(send)) return false;
     if (send.possibleCopies > 0 && this.parts.settings.retryTimesWhenSendFailed === 0) return false;
-    if (lacksTopicType(attempt)) return (send.hints.waitForBrokerMs ?? 0) > 0;
+    if (lacksTopicType(attempt)) return (send.hints.patience?.waitMs ?? send.hints.waitForBrokerMs ?? 0) > 0;
     return attempt.kind === 'broken' ? attempt.error.retriable : suggestsAbsence(attempt) && this.mayRetry(attempt);
   }
 
