@@ -14,7 +14,6 @@ import {
   RocketMQListener,
   RocketMQListenerRegistry,
   RocketMQTemplate,
-  TransactionEndedError,
   type DatabaseAdapter,
 } from '../../src/index.js';
 import { SqlIdempotencyStore } from '../../src/database/sql/second-database/index.js';
@@ -57,20 +56,20 @@ describe('an application whose providers are proxies', () => {
     expect(await start({ providers: [Billing] })).toEqual([expect.stringContaining('Billing.bill will not consume messages')]);
   });
 
-  it('does not end the process for a send that nobody awaits and whose transaction has failed', async () => {
+  it('does not end the process for a refused send that nobody awaits and whose transaction has failed', async () => {
     await start({ imports: [RocketMQTestingModule.forRoot({ standInDatabase: true })] });
     const [database, template, refusal] = [app.get(RocketMQDatabase), app.get(RocketMQTemplate), new Error('out of stock')];
     const failed = signal();
     let sent: Promise<unknown> | undefined;
     const place = () => {
-      void failed.fired.then(() => void (sent = template.send('orders', 1)));
+      void failed.fired.then(() => void (sent = template.send('orders', 1, { selector: ([queue]) => queue as never })));
       throw refusal;
     };
     await expect(inRequest(() => database.transaction(place))).rejects.toBe(refusal);
     failed.fire();
     // Node reports an unhandled rejection at the end of this turn of the event loop.
     await new Promise(setImmediate);
-    await expect(sent).rejects.toThrow(TransactionEndedError);
+    await expect(sent).rejects.toThrow('cannot join');
   });
 
   it('starts a listener once, although several providers hold its instance', async () => {

@@ -6,7 +6,8 @@ import { TransactionEndedError } from '../../common/errors.js';
 import type { OutboxMessage } from '../outbox/outbox-store.js';
 import { logHookError, type EndHook } from '../unit-of-work/end-hooks.js';
 import { OpenTransaction } from '../unit-of-work/open-transaction.js';
-import { KEPT, sequenceAssigner, type Fate } from '../unit-of-work/unit-of-work.js';
+import { KEPT, type Fate } from '../unit-of-work/unit-of-work.js';
+import { SendBuffer } from './send-buffer.js';
 
 /** A transaction, or an inner transaction within it. */
 export interface BufferedLevel<Transaction = BufferedTransaction> {
@@ -22,27 +23,26 @@ export const isKept = (level: BufferedLevel | undefined): boolean =>
 export abstract class BufferedTransaction extends OpenTransaction {
   /** The level of each `afterCommit` hook. */
   readonly hookLevels: BufferedLevel[] = [];
-  private readonly sends: { readonly level: BufferedLevel; readonly messages: readonly OutboxMessage[]; readonly sequence: number }[] = [];
-  private readonly sequenceOf = sequenceAssigner();
+  private readonly sends = new SendBuffer<BufferedLevel>();
 
   constructor(clock: Clock, waitMaxMs: number) {
     super({ clock, waitMaxMs, onError: logHookError });
   }
 
   get messages(): OutboxMessage[] {
-    return this.sends.sort((a, b) => a.sequence - b.sequence).flatMap(({ level, messages }) => (isKept(level) ? messages : []));
+    return this.sends.messages(isKept);
   }
 
   /** The levels that contain a message or an `afterCommit` hook which a commit would release. */
   protected get levelsWithEffects(): ReadonlySet<BufferedLevel> {
-    const levels = new Set([...this.sends.map(({ level }) => level), ...this.hookLevels].filter(isKept));
+    const levels = new Set([...this.sends.calls.map(({ owner }) => owner), ...this.hookLevels].filter(isKept));
     for (const { parent } of levels) if (parent !== undefined) levels.add(parent);
     return levels;
   }
 
   addAt(level: BufferedLevel, messages: readonly OutboxMessage[], sequence?: number): void {
     this.assertOpen(level);
-    this.sends.push({ level, messages, sequence: this.sequenceOf(sequence) });
+    this.sends.add(level, messages, sequence);
   }
 
   override assertOpen(level?: BufferedLevel): void {

@@ -2,6 +2,7 @@ import { Logger, type OnModuleInit } from '@nestjs/common';
 import { InvalidInput } from 'rocketmq-core/client';
 import { switchOption } from 'rocketmq-core/internal/client';
 import type { DatabaseBackend } from '../backend/database-backend.js';
+import { SendBuffer } from '../backend/send-buffer.js';
 import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
 import { inSendScope } from '../../connection/send-scope.js';
 import { Destinations, type EmbeddedCluster } from '../outbox/destinations.js';
@@ -148,11 +149,11 @@ export class MongoBackend implements DatabaseBackend, SupervisedStore, OnModuleI
 
   /** A session cannot run two operations at once, and MongoDB has no savepoints, so the messages wait for the commit. */
   private follow(followed: ApplicationTransaction): Append {
-    const calls: { readonly messages: readonly OutboxMessage[]; readonly sequence: number }[] = [];
+    const sends = new SendBuffer<undefined>();
     followed.beforeCommit = async () => {
-      const messages = calls.sort((a, b) => a.sequence - b.sequence).flatMap((call) => call.messages);
+      const messages = sends.messages();
       if (messages.length > 0) await this.append(followed.client, messages);
     };
-    return (messages, sequence) => Promise.resolve(void calls.push({ messages, sequence }));
+    return (...call) => new Promise((resolve) => resolve(sends.add(undefined, ...call)));
   }
 }

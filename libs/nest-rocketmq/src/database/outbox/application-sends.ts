@@ -19,8 +19,6 @@ interface Parts {
   readonly doubtful: DoubtfulRows;
   readonly withdrawals: Withdrawals;
   readonly logger: Logger;
-  /** @throws InvalidInput */
-  readonly assertStorable: (message: OutboxMessage) => void;
   readonly onCommitted: () => void;
 }
 
@@ -107,7 +105,6 @@ export class ApplicationSends implements FollowedSends {
 
   private async add(fate: Fate, doubt: Doubt | undefined, ...[messages, sequence]: Parameters<Append>): Promise<void> {
     const { followed, parts } = this;
-    messages.forEach(parts.assertStorable);
     if (doubt !== undefined && followed.state.hasFailed) return parts.doubtful.keep(messages, doubt);
     if (doubt === undefined) parts.withdrawals.count(followed, fate, messages);
     const entries = messages.map((message): Entry => {
@@ -165,7 +162,6 @@ export class ApplicationSends implements FollowedSends {
       status: 'open',
       route: (joined, alone) => followed.route(joined, alone),
       keepOpen: (write) => (void followed.keepOpen(write.catch(ignore)), write),
-      assertOpen: ignore,
       fail(error) {
         if (doubt === 'candidate' && error instanceof JoinRefusedError) return;
         target.status = 'failed';

@@ -10,6 +10,7 @@ import { messageIdOf } from '../../listener/message-ids.js';
 import type { BrokerLimit } from './broker-limit.js';
 import type { Withdrawals } from './withdrawals.js';
 import type { Destinations } from './destinations.js';
+import type { DoubtfulRows } from './doubtful-rows.js';
 import { withExcusedRejection } from '../../common/excused-rejection.js';
 import type { OrderedSends } from './ordered-sends.js';
 import type { OrderedTopics } from './ordered-topics.js';
@@ -23,10 +24,12 @@ export type Append = (messages: readonly OutboxMessage[], sequence: number) => P
 
 export interface Outbox {
   append(transaction: unknown, ...call: Parameters<Append>): Promise<void>;
+  /** @throws InvalidInput */
+  assertStorable?(message: OutboxMessage): void;
 }
 
 /** What a send needs from its transaction. */
-export type SendTarget = Pick<OpenTransaction, 'status' | 'route' | 'keepOpen' | 'assertOpen' | 'fail'>;
+export type SendTarget = Pick<OpenTransaction, 'status' | 'route' | 'keepOpen' | 'fail'>;
 
 interface Parts {
   readonly connection: RocketMQConnection;
@@ -35,13 +38,14 @@ interface Parts {
   readonly outbox: Outbox;
   /** The stand-in database has none of the following parts. Its commits wait for the relay. */
   readonly withdrawals?: Withdrawals;
+  readonly doubtful?: DoubtfulRows;
   readonly limit?: BrokerLimit;
   readonly topics?: OrderedTopics;
   readonly ordered?: OrderedSends | undefined;
 }
 
-const DISCARDED =
-  'sent a message after its transaction had failed, so the message was discarded. To send from an exception filter or a background task, use database.outside()';
+const LATE =
+  'sent a message after its transaction had failed. A real database would hold that message back. To send from an exception filter or a background task, use database.outside()';
 const REMEDY = 'send the message in database.afterCommit(), or in database.outside() if it has to leave at once';
 const SELECTOR = `a send with a selector cannot join the transaction, because the outbox cannot store a function. Use shardingKey, or ${REMEDY}`;
 
@@ -78,10 +82,17 @@ export class JoinedSends implements ManagedScope {
 
   /** @param managed the transaction of the calling code */
   appendTo(managed: NonNullable<UnitOfWork['managed']>): Append {
-    const { transactions, outbox, withdrawals } = this.parts;
+    const { transactions, outbox, withdrawals, doubtful } = this.parts;
+    const isUndone = () => managed.status === 'failed' || transactions.fate().isUndone;
+    // A send that is called during the commit is appended only if that commit fails.
+    if (managed.status === 'committing' || isUndone())
+      return async (messages) => (doubtful === undefined ? this.warn(LATE) : doubtful.keep(messages, 'late'));
     const { current } = transactions;
     return async (messages, sequence) => {
-      await outbox.append(managed.client ?? current, messages, sequence);
+      // The rollback withdraws a send that it has overtaken. An error would end the process if nobody awaits the calling task.
+      await outbox
+        .append(managed.client ?? current, messages, sequence)
+        .catch((error: Error) => (isRolledBack(error) && isUndone() ? undefined : Promise.reject(error)));
       withdrawals?.count(managed, transactions.fate(), messages);
     };
   }
@@ -98,9 +109,7 @@ export class JoinedSends implements ManagedScope {
   following(transaction: SendTarget, append: Append): SendScope {
     const join: SendScope['join'] = (sender, joined, alone) => {
       const store = this.storeOf(transaction, append);
-      if (transaction.status === 'failed') this.warn(DISCARDED);
       const write = async () => {
-        transaction.assertOpen();
         if (this.reaches(sender)) return joined(store);
         return refuse(
           transaction,
@@ -127,6 +136,7 @@ export class JoinedSends implements ManagedScope {
     const add: StoreMessages['add'] = async (messages) => {
       if (messages.some(({ options }) => options.selector !== undefined)) refuse(transaction, SELECTOR);
       const rows = this.rowsOf(messages);
+      for (const row of rows) this.parts.outbox.assertStorable?.(row);
       const checks = rows.flatMap((row) => this.parts.limit?.check(row) ?? []);
       if (checks.length > 0) await Promise.all(checks);
       for (const { orderingKey } of rows) {

@@ -14,7 +14,7 @@ import { JoinedSends, type Append, type Outbox } from './joined-sends.js';
 import { MissingRelay } from './missing-relay.js';
 import { OrderedSends } from './ordered-sends.js';
 import { OrderedTopics, type TopicMarks } from './ordered-topics.js';
-import type { OutboxMessage, OutboxUpkeep, WithRows } from './outbox-store.js';
+import type { OutboxUpkeep, WithRows } from './outbox-store.js';
 import type { RelayOptions } from './relay-loop.js';
 import type { BatchStore } from './relay-store.js';
 import { Withdrawals } from './withdrawals.js';
@@ -24,7 +24,6 @@ interface Parts {
   readonly destinations: Destinations;
   readonly transactions: UnitOfWork;
   readonly outbox: Outbox & {
-    assertStorable?(message: OutboxMessage): void;
     /** For a database in which the application can hold all connections. */
     withRowsPromptly?<T>(work: (rows: OutboxUpkeep) => Promise<T>): Promise<T | undefined>;
   };
@@ -81,6 +80,7 @@ export class OutboxSends {
       topics,
       limit,
       withdrawals,
+      doubtful: this.doubtful,
       ordered: hasOneConnection ? undefined : ordered,
     });
   }
@@ -88,14 +88,13 @@ export class OutboxSends {
   /** Returns the sends of a transaction that the application has opened with its library alone. @param follow is not called for an inner transaction */
   following(followed: ApplicationTransaction, follow: () => Append): FollowedSends {
     const { joined, doubtful, withdrawals, logger } = this;
-    const { transactions, outbox, store } = this.parts;
+    const { transactions, store } = this.parts;
     if (followed.isJoined) return new InnerSends(followed, { joined, doubtful, withdrawals, transactions });
     const onCommitted = () => {
       store.events.emit('commit');
       this.missingRelay?.noteCommit();
     };
-    const assertStorable = (message: OutboxMessage) => outbox.assertStorable?.(message);
-    return new ApplicationSends(followed, follow(), { joined, doubtful, withdrawals, logger, assertStorable, onCommitted });
+    return new ApplicationSends(followed, follow(), { joined, doubtful, withdrawals, logger, onCommitted });
   }
 
   /** The relay and the other tasks run from the successful check of the stores until the shutdown. */

@@ -109,7 +109,7 @@ export class ApplicationTransaction extends OpenTransaction implements FollowedT
     return this.hasWrittenElsewhere && this.hasKnownEnd;
   }
 
-  sends(doubt: Doubt | undefined = this.state.hasFailed ? 'late' : this.isMixed ? 'beside' : undefined): SendScope {
+  sends(doubt: Doubt | undefined = !this.state.isOpen ? 'late' : this.isMixed ? 'beside' : undefined): SendScope {
     return (this.followedSends ??= this.follower.follow(this)).scopeOf(doubt);
   }
 

@@ -1,14 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { lastValueFrom } from 'rxjs';
-import {
-  JoinRefusedError,
-  jsonCodec,
-  RocketMQClient,
-  RocketMQRecord,
-  TransactionEndedError,
-  type Codec,
-  type SendInterceptor,
-} from '../../../src/index.js';
+import { JoinRefusedError, jsonCodec, RocketMQClient, RocketMQRecord, type Codec, type SendInterceptor } from '../../../src/index.js';
 import { signal } from '../../kit/listening.js';
 import type { StartStage } from './stage.js';
 
@@ -75,14 +67,26 @@ export function joinedSendsContract(start: StartStage): void {
     expect(await published()).toEqual([2]);
   });
 
-  it('reports a send that is discarded because its transaction has failed', async () => {
-    const { database, template, topic, warnings } = await start();
-    const [ended, late] = [signal(), [] as Promise<unknown>[]];
-    const work = () => (late.push(ended.fired.then(() => template.send(topic, 1))), Promise.reject(refusal));
-    await database.transaction(work).catch(ended.fire);
-    await expect(late[0]).rejects.toThrow(TransactionEndedError);
-    expect(warnings.join()).toContain('the message was discarded');
-  });
+  it.each(['outer', 'inner'])(
+    'neither rejects nor publishes a send that the rollback of an %s transaction precedes or overtakes',
+    async (kind) => {
+      const { database, template, topic, published, warnings } = await start();
+      const decline = async () => {
+        const [ended, sends] = [signal(), [] as Promise<unknown>[]];
+        const work = () => {
+          sends.push(
+            template.send(topic, 1, { codec: codecAfter(ended.fired) }),
+            ended.fired.then(() => template.send(topic, 2)),
+          );
+          return Promise.reject(refusal);
+        };
+        await database.transaction(work).catch(ended.fire);
+        await Promise.all(sends);
+      };
+      await (kind === 'inner' ? database.transaction(decline) : decline());
+      expect([await published(), warnings]).toEqual([[], [expect.stringMatching(/after its transaction had.*database\.outside/)]]);
+    },
+  );
 
   it('sends the messages of its last transaction before the application closes', async () => {
     const errors: unknown[] = [];
@@ -145,7 +149,7 @@ export function joinedSendsContract(start: StartStage): void {
     await stranger.close();
   });
 
-  it('sends at once after a commit, and refuses to send after a rollback', async () => {
+  it('sends at once after a commit, but not after a rollback', async () => {
     const { database, template, topic, published } = await start();
     const committed = await database.transaction(() => Promise.resolve(AsyncLocalStorage.snapshot()));
     let failed = committed;
@@ -154,7 +158,7 @@ export function joinedSendsContract(start: StartStage): void {
       return Promise.reject(refusal);
     };
     await expect(database.transaction(failing)).rejects.toBe(refusal);
-    await expect(failed(() => template.send(topic, 1))).rejects.toThrow(TransactionEndedError);
+    expect(await failed(() => template.send(topic, 1))).toMatchObject({ queueOffset: -1 });
     expect(await committed(() => template.send(topic, 2))).toMatchObject({ queueOffset: 0 });
     expect(await published()).toEqual([2]);
   });

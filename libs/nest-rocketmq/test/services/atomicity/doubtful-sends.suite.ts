@@ -74,6 +74,24 @@ export function doubtfulSends(world: World): void {
     }
   });
 
+  it("holds back a send after the rollback of the module's transaction, and withdraws one that the rollback overtakes", async () => {
+    const { outbox, database, send, published, held, withdrawn } = await start(world);
+    const [ended, sends] = [Promise.withResolvers<void>(), [] as Promise<unknown>[]];
+    const work = () => (
+      sends.push(
+        send(1),
+        ended.promise.then(() => send(2)),
+      ),
+      Promise.reject(refusal)
+    );
+    await expect(database.transaction(work)).rejects.toBe(refusal);
+    ended.resolve();
+    await Promise.all(sends);
+    expect([await published(), await held(), withdrawn]).toMatchObject([[], [{ isDoubtful: true }], [1]]);
+    await outbox.retryFailed((await held()).map(({ id }) => id));
+    await eventually(async () => (await world.published()).join() === '2');
+  });
+
   it('sends doubtful messages in order with the commit, even if they have not fitted into memory, and removes their copies', async () => {
     const { template, published, held, warnings } = await start(world);
     await callback()(async () => {

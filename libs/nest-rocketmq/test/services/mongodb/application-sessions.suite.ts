@@ -2,7 +2,7 @@ import type { ClientSession } from 'mongodb';
 import mongoose, { type Connection } from 'mongoose';
 import { seedsOf } from '../../../../rocketmq-core/test/kit/seeds.js';
 import { SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
-import { mongodbAdapter, mongooseAdapter } from '../../../src/index.js';
+import { mongodbAdapter, mongooseAdapter, rawCodec } from '../../../src/index.js';
 import { applicationTransactions, type ApplicationTransaction } from '../../database/backend/application-transactions.suite.js';
 import { inHelper, searchOwnership, type Way } from '../../database/backend/ownership-search.js';
 import { instrumented } from '../../kit/instrumented.js';
@@ -46,6 +46,17 @@ export function applicationSessions(world: MongoWorld): void {
       byHand(connection, (session) => new Note().save({ session })),
     ];
     return { ...service, ways, published: () => world.published() };
+  });
+
+  it('refuses a transaction whose messages would fill the memory, whoever has opened it', async () => {
+    const { database, template } = await world.start({ adapter: mongooseAdapter(connection) });
+    const body = Buffer.alloc(1 << 20);
+    const stream = async () => {
+      for (let count = 0; count < 128; count += 1) await template.send(world.topic, body, { codec: rawCodec });
+    };
+    await expect(connection.transaction(stream)).rejects.toThrow(/128 MiB.*several transactions/);
+    await expect(database.transaction(stream)).rejects.toThrow(/128 MiB.*several transactions/);
+    expect(await world.published()).toEqual([]);
   });
 
   it.each([...seedsOf(searches.atomicity)])(

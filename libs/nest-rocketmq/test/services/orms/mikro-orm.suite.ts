@@ -15,8 +15,8 @@ export function mikroOrmDetails(world: World, tools: OrmFolder, url: () => strin
   const start = async (options: object = {}) => {
     const library = await mikroOrm(tools, world.dialect, url(), options);
     ends.push(() => library.close());
-    const { database, outbox } = await world.start(READ_COMMITTED, library);
-    return { database, outbox, orm: library.client, em: library.client.em.fork(), entity: library.entity };
+    const { database, outbox, template } = await world.start(READ_COMMITTED, library);
+    return { database, outbox, template, orm: library.client, em: library.client.em.fork(), entity: library.entity };
   };
   afterAll(() => Promise.all(ends.map((end) => end())));
 
@@ -42,6 +42,20 @@ export function mikroOrmDetails(world: World, tools: OrmFolder, url: () => strin
     await database.transaction(() => work(em.fork()));
     await eventually(() => seen.length >= 4);
     expect(seen).toEqual(['rollback', 'rollback', 'commit', 'commit']);
+  });
+
+  it("keeps the write and the send of REQUIRES_NEW when the module's transaction rolls back", async () => {
+    const { database, template, em, entity } = await start();
+    const audit = (id: string) => (manager: Manager) => manager.insert(entity, { id }).then(() => template.send(world.topic, id));
+    const work = async () => {
+      await em.transactional(audit('undone'));
+      await em.transactional(audit('kept'), { propagation: 'requires_new' });
+      await em.transactional((outer) => outer.transactional(audit('kept inside'), { propagation: 'requires_new' }));
+      throw refusal;
+    };
+    await expect(database.transaction(work)).rejects.toBe(refusal);
+    await eventually(async () => (await world.count('rocketmq_outbox')) === 0);
+    expect([(await world.published()).sort(), await world.count('writes')]).toEqual([['kept', 'kept inside'], 2]);
   });
 
   it("adds to the outbox in MikroORM's own transaction", async () => {

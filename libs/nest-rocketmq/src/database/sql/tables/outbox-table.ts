@@ -116,7 +116,7 @@ export class OutboxTable<Tx> extends Table<Tx, OutboxSql> implements BatchStore 
     const given = this.runner.managedBy(transaction);
     const [managed, query] = given === undefined ? [this.runner.managed, this.runner.queryIn(transaction)] : [given, given.query];
     const rows = sequence === undefined ? messages : messages.map((message) => ({ ...message, sequence }));
-    for (const message of messages) this.assertStorable(message);
+    if (sequence === undefined) for (const message of messages) this.assertStorable(message);
     const isPostponed = managed !== undefined && (await this.postpone(managed, rows, sequence === undefined ? query : undefined));
     if (!isPostponed) await appendRows(this.sql, query, rows, () => this.commitStepsOf(transaction, query));
     if (managed === undefined || sequence === undefined) this.events.emit('append');
