@@ -69,7 +69,7 @@ function textOf(path: string): string {
   const bytes = readFileSync(path);
   try {
     const text = decodeText(bytes);
-    assertDecoded(text, 1, DECLARE_ENCODING);
+    assertDecoded(text, {}, DECLARE_ENCODING);
     // Java's parser takes a lone CR for a line end, as YAML 1.1 does.
     return text.replace(/\r(?!\n)/g, '\n');
   } catch (cause) {

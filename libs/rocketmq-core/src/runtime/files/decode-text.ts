@@ -21,14 +21,14 @@ export function decodeText(bytes: Uint8Array): string {
 
 /**
  * Refuses a text in which `decodeText` has replaced bytes. The error does not quote it, because it may be a password.
- * @param firstLine the line of the file at which the text begins
+ * @param place `firstLine` is the line of the file at which the text begins, and `key` the setting that it belongs to
  * @param remedy an alternative to saving the file as UTF-8, if its format has one
  */
-export function assertDecoded(text: string, firstLine = 1, remedy = ''): void {
+export function assertDecoded(text: string, { firstLine = 1, key }: { firstLine?: number; key?: string } = {}, remedy = ''): void {
   const damagedAt = text.indexOf('\uFFFD');
   if (damagedAt < 0) return;
   const line = firstLine + text.slice(0, damagedAt).split(/\r\n?|\n/).length - 1;
-  throw new Error(`line ${line} contains invalid UTF-8: save the file as UTF-8${remedy}`);
+  throw new Error(`line ${line}${key === undefined ? '' : `, ${key}=…,`} contains invalid UTF-8: save the file as UTF-8${remedy}`);
 }
 
 /** The remedy for formats in which `#` begins a comment. */

@@ -55,7 +55,7 @@ describe('readSettingsFile', () => {
 
   it('names line and key of a value in an encoding that it cannot know', () => {
     const file = Buffer.concat([Buffer.from('listenPort=1\n\nbrokerName='), gbkName]);
-    expect(() => readSettingsFile(file)).toThrow(/^line 3 contains invalid UTF-8: save the file as UTF-8/);
+    expect(() => readSettingsFile(file)).toThrow(/^line 3, brokerName=.* invalid UTF-8: save the file as UTF-8/);
   });
 
   it.each(['# Transcoding: off', '# encoding: see below', '# coding: see below', '#\n# coding: gbk'])(

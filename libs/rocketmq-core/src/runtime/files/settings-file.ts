@@ -13,7 +13,8 @@ export function readSettingsFile(content: string | Uint8Array): PropertiesRow[] 
   const zeroed = rows.find(({ key }) => key.includes('\0'));
   if (zeroed !== undefined)
     throw new Error(`line ${zeroed.line} contains zero bytes: save the file as UTF-8, or as UTF-16 with a byte order mark`);
-  for (const { key, value, line } of rows) assertDecoded(`${key}=${value}`.replace(/[\r\n]/g, ''), line, DECLARE_ENCODING);
+  for (const { key, value, line } of rows)
+    assertDecoded(`${key}=${value}`.replace(/[\r\n]/g, ''), { firstLine: line, key }, DECLARE_ENCODING);
   return rows;
 }
 
