@@ -50,6 +50,11 @@ export class Loop {
     else this.launch();
   }
 
+  /** Resolves when the current run has ended, and at once if there is none. Never rejects. */
+  async afterRun(): Promise<void> {
+    await this.running;
+  }
+
   /** Prevents further runs. Resolves when the current run has ended. Idempotent. */
   async stop(): Promise<void> {
     this.state = 'stopped';

@@ -28,6 +28,7 @@ const common = {
   maxIndexNum: 512,
   timerWheelEnable: false,
   traceTopicEnable: true,
+  storeReplyMessageEnable: true,
   messageDelayLevel: '1s',
   scrubBytesPerSecond: 0,
   // Every night ends at midnight UTC, whatever hour that is here.
@@ -45,9 +46,9 @@ interface Replica {
   running?: { readonly broker: Broker; readonly process: SimulatedProcess } | undefined;
 }
 
-/** A master and a slave on small disks, with the default retention time. Their clocks can skip a night. */
+/** A synchronous master and its slave on small disks, with the default retention time. Their clocks can skip a night. */
 export class SmallSet {
-  /** The most files that the log of a master has had. */
+  /** The most files that the log of a replica has had. */
   peakSegments = 0;
   private master: Replica = { host: '10.0.0.1', files: new MemoryFileSystem() };
   private slave: Replica = { host: '10.0.0.2', files: new MemoryFileSystem() };
@@ -63,6 +64,11 @@ export class SmallSet {
     return `${this.master.host}:10911`;
   }
 
+  /** The highest disk usage of a replica, from 0 to 1. */
+  get peakShare(): number {
+    return (this.peakSegments + OTHER_SEGMENTS) / DISK_SEGMENTS;
+  }
+
   get isReady(): boolean {
     const health = this.master.running?.broker.health();
     return health?.status === 'up' && health.replication?.slaves?.some(({ isInSync, lagBytes }) => isInSync && lagBytes === 0) === true;
@@ -73,7 +79,7 @@ export class SmallSet {
   }
 
   async start(): Promise<void> {
-    await this.run(this.master, { brokerRole: 'ASYNC_MASTER', brokerId: 0 });
+    await this.run(this.master, { brokerRole: 'SYNC_MASTER', brokerId: 0 });
     await this.run(this.slave, { brokerRole: 'SLAVE', brokerId: 1 });
   }
 
@@ -130,7 +136,7 @@ export class SmallSet {
     files.spaceSync = () => {
       const { operationCount } = files;
       if (measured.operationCount !== operationCount) measured = { operationCount, segments: files.listSync('/store/commitlog').length };
-      if (replica === this.master) this.peakSegments = Math.max(this.peakSegments, measured.segments);
+      this.peakSegments = Math.max(this.peakSegments, measured.segments);
       return { total: DISK_SEGMENTS * SEGMENT_SIZE, free: (DISK_SEGMENTS - OTHER_SEGMENTS - measured.segments) * SEGMENT_SIZE };
     };
     const config = { ...common, ...this.config, ...role, bindAddress: host };

@@ -20,12 +20,12 @@ describe('a year on a small disk', () => {
     expect(Object.keys(tally)).toEqual(expect.arrayContaining([...steps, 'the set fails over', 'a backup is restored']));
   });
 
-  it.each<[YearFault, number, string]>([
+  it.each<[YearFault, number, string | RegExp]>([
     ['a deletion is not reported', 70, 'without a report'],
     ['a subscription is not stored', 10, 'without a report'],
-    ['dead letters are kept at any price', 365, 'a send was refused'],
+    ['dead letters are kept at any price', 365, /a send was refused|% full/],
   ])('fails when %s', async (fault, days, violation) => {
-    expect((await apart.run('troubled', { seed: 1, days, fault })).violation).toContain(violation);
+    expect((await apart.run('troubled', { seed: 1, days, fault })).violation).toMatch(violation);
   });
 
   it('raises no problem in a healthy installation, whose log is no larger than with deletion by age alone', async () => {

@@ -30,6 +30,8 @@ const STEPS = [
   ['take much of the disk', 'a large holder is named'],
   ['were pending dead letters', 'letters give way'],
 ] as const;
+/** Above this disk usage, a slave takes nothing from its master, which then cannot confirm a send. */
+const RESERVE_END = 0.95;
 const PROBLEMS = ['keptBacklogs', 'expiredBacklogs', 'unsubscribedTopics', 'largeHolders', 'messageRefusal'];
 
 const idOf = ({ body }: ReceivedMessage) => body.toString().trimEnd();
@@ -56,13 +58,7 @@ export class Year {
   ) {
     this.network = new MemoryNetwork(this.scheduler, new SeededRandom(seed));
     this.set = new SmallSet(this.network, config, (host) => this.loggerOf(host));
-    this.client = new ClientInstance({
-      ...this.runtimeOf('10.0.1.1'),
-      clientIP: '10.0.1.1',
-      namesrvAddr: `${NAMESRV_HOST}:9876`,
-      pollNameServerIntervalMs: 2000,
-      heartbeatBrokerIntervalMs: 2000,
-    });
+    this.client = this.clientAt('10.0.1.1');
     this.producer = this.client.producer({ group: 'shop' });
   }
 
@@ -79,11 +75,12 @@ export class Year {
       if (this.day === 7) await this.do(this.deploy(early, early.topics));
       if (this.day > 7) await this.happen();
       await this.liveDay(DAILY);
+      if (this.set.peakShare > RESERVE_END) throw new Error(`on day ${this.day}, a disk was ${this.set.peakShare * 100} % full`);
     }
     await this.judge(true);
   }
 
-  /** Every group keeps up, some only read a rare tag or broadcast, and tools come and go. @returns the most files that the log has had */
+  /** Every group keeps up, some only read a rare tag or broadcast, a traced service makes requests, and tools come and go. @returns the most files that the log has had */
   async healthy(days: number): Promise<number> {
     const { client } = this;
     await this.open();
@@ -94,7 +91,9 @@ export class Year {
     const manual = client.litePullConsumer({ group: 'export', autoCommit: false });
     const popping = client.pushConsumer({ ...reading('orders', 'rare'), group: 'audit', loadBalancing: 'message' });
     await this.do(Promise.all([broadcast.start(), popping.start(), manual.subscribe('orders', 'rare').then(() => manual.start())]));
+    const request = await this.startRequests();
     for (; this.day < days; this.day += 1) {
+      await this.do(request());
       if (this.day === 10) await this.do(broadcast.shutdown());
       await this.liveDay(DAILY);
       await this.do(client.admin().messages.browse('orders'));
@@ -102,7 +101,21 @@ export class Year {
       for (const key of PROBLEMS) if (info.has(key)) throw new Error(`on day ${this.day}, a healthy broker has ${key}: ${info.get(key)}`);
     }
     await this.judge(false);
+    const traces = await this.do(client.admin().catalog.queues('RMQ_SYS_TRACE_TOPIC'));
+    if (!traces.items.some(({ minOffset }) => minOffset > 0)) throw new Error('no trace has expired');
     return this.set.peakSegments;
+  }
+
+  /** @returns a function that makes a request */
+  private async startRequests(): Promise<() => Promise<unknown>> {
+    const client = this.clientAt('10.0.1.2', { enableMsgTrace: true });
+    const producer = client.producer({ group: 'prices' });
+    const onMessage = async (request: ReceivedMessage) => void (await producer.reply(request, 'price'));
+    const responder = client.pushConsumer({ group: 'prices', subscriptions: new Map([['prices', '*']]), onMessage });
+    await this.do(client.start());
+    await this.do(client.admin().topics.createOrUpdate({ topic: 'prices', readQueueNums: 1, writeQueueNums: 1 }));
+    await this.do(Promise.all([producer.start(), responder.start()]));
+    return () => producer.request({ topic: 'prices', body: '4711' }, { timeoutMs: 10_000 });
   }
 
   private async happen(): Promise<void> {
@@ -248,6 +261,11 @@ export class Year {
 
   private pause(ms: number): Promise<void> {
     return new Promise((resolve) => this.scheduler.after(ms, resolve));
+  }
+
+  private clientAt(clientIP: string, options: { readonly enableMsgTrace?: boolean } = {}): ClientInstance {
+    const periods = { pollNameServerIntervalMs: 2000, heartbeatBrokerIntervalMs: 2000 };
+    return new ClientInstance({ ...this.runtimeOf(clientIP), ...periods, ...options, clientIP, namesrvAddr: `${NAMESRV_HOST}:9876` });
   }
 
   private runtimeOf(host: string) {

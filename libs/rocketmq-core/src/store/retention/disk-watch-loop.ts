@@ -84,6 +84,11 @@ export class DiskWatchLoop {
     return this.pressureOf(this.pressingShare(this.options.folders.commitLog, size)) !== 'full';
   }
 
+  /** Whether even copies would be refused after the log has grown by this many bytes. */
+  exceedsReserve(size: number): boolean {
+    return this.isNearlyFull && this.pressingShare(this.options.folders.commitLog, size) >= this.reserveEnd;
+  }
+
   /** Half of the space below `diskMaxUsedSpaceRatio` that would be free without the expired files. The other half is for more traffic. */
   copyBudget(expiredSize: number): number {
     const { config, files, folders, log } = this.options;
@@ -110,7 +115,7 @@ export class DiskWatchLoop {
     const [commitLog, consumeQueue] = [this.pressingShare(folders.commitLog), this.pressingShare(folders.consumeQueue)];
     const share = Math.max(commitLog, consumeQueue);
     const pressure = this.pressureOf(share);
-    const isInReserve = share < (1 + this.limit('diskSpaceWarningLevelRatio')) / 2;
+    const isInReserve = share < this.reserveEnd;
     if (pressure === 'full' && !(this.isFreeing && isInReserve)) {
       const folder = commitLog >= consumeQueue ? folders.commitLog : folders.consumeQueue;
       const remedy = 'Free some space, raise diskSpaceWarningLevelRatio, or set diskSpaceAmpleSize';
@@ -124,6 +129,10 @@ export class DiskWatchLoop {
       log.filler.resume();
     }
     return pressure;
+  }
+
+  private get reserveEnd(): number {
+    return (1 + this.limit('diskSpaceWarningLevelRatio')) / 2;
   }
 
   private limit(key: keyof typeof diskLimitsMin): number {
