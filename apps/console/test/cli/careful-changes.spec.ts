@@ -114,6 +114,39 @@ describe('deleteSubGroup', () => {
     await consume(4);
     await succeeds(`deleteSubGroup -g ${group}`);
   });
+
+  it('refuses, as deleteTopic does, for a subscription without offsets, also while the group runs without the topic', async () => {
+    await consume(0, undefined, { subscriptions: new Map([['refunds', '*']]) });
+    await succeeds('updateTopic -t refunds');
+    await producer.send({ topic: 'refunds', body: '1' });
+    const lines = [`deleteSubGroup -g ${group}`, 'deleteTopic -t refunds'];
+    const backlog = refusal(`1 message that group ${group} has not consumed in refunds`);
+    for (const line of lines) expect(await run(line)).toMatchObject(backlog);
+    const consumer = client.pushConsumer({ group, subscriptions: new Map([[topic, '*']]), onMessage: () => undefined });
+    await consumer.start();
+    for (const line of lines) expect(await run(line)).toMatchObject(backlog);
+    await consumer.shutdown();
+    await succeeds(`group unsubscribe ${group} refunds`);
+    for (const line of lines) await succeeds(line);
+  });
+
+  it('needs no force when a group is renamed under traffic, as the manual describes it', async () => {
+    const [sent, handled] = [[] as string[], [] as string[]];
+    const send = () => producer.send({ topic, body: String(sent.push(String(sent.length + 1))) });
+    const step = async (line: string) => (await send(), succeeds(line));
+    const handle: PushConsumerOptions['onMessage'] = ({ body }) => void handled.push(body.toString());
+    for (let count = 0; count < 4; count += 1) await send();
+    await consume(4, (message, context) => (message.body.toString() === '1' ? { deadLetter: true } : handle(message, context)));
+    await step('updateSubGroup -g invoicing');
+    await step(`cloneGroupOffset -s ${group} -d invoicing -t ${topic}`);
+    await step(`dlq move ${group} invoicing`);
+    await consume(3, handle, { group: 'invoicing' });
+    await step(`group unsubscribe ${group} ${topic}`);
+    await step(`deleteSubGroup -g ${group}`);
+    await step('dlq resend invoicing');
+    await consume(4, handle, { group: 'invoicing' });
+    expect(handled.toSorted()).toEqual(sent.toSorted());
+  });
 });
 
 describe('dlq move', () => {

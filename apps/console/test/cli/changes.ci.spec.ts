@@ -76,6 +76,12 @@ const changes: readonly Change[] = [
     isDone: async (broker) =>
       (await hasLetter(undefined)(broker)) && !(await bed.admin.groups.configs(bed.addresses[broker])).has('billing'),
   },
+  {
+    line: 'removeSubscription -g audit -t orders',
+    typo: ['audit', 0],
+    isDone: async (broker) =>
+      (await bed.admin.subscriptions.list({ group: 'audit' })).items.every(({ brokerName }) => brokerName !== broker),
+  },
   { line: 'resetOffsetByTime -g billing -t orders -s now-1h', typo: ['billing', 3], isDone: hasWaiting('billing', 1) },
   { line: 'skipAccumulatedMessage -g audit -t orders', typo: ['orders', 3], isDone: hasWaiting('audit', 0) },
   { line: 'cloneGroupOffset -s billing -d audit -t orders', typo: ['billing', 3], isDone: hasWaiting('audit', 0) },
@@ -128,8 +134,8 @@ const changes: readonly Change[] = [
 const changingNoCluster = `
   brokerStatus checkBackup clusterList consumeMessage consumerConnection consumerProgress consumerStatus deadLetterList findMessage getAcl
   getBrokerConfig getBrokerEpoch getConsumerConfig getControllerMetaData getNamesrvConfig getSyncStateSet getUser haStatus listAcl listUser
-  printDeadLetter printMsg printMsgByQueue problems producer producerConnection queryMsgById queryMsgByKey queryMsgByOffset queryMsgByUniqueKey
-  queryMsgTraceById restore statsAll story tail topicClusterList topicList topicRoute topicStatus`;
+  listSubscriptions printDeadLetter printMsg printMsgByQueue problems producer producerConnection queryMsgById queryMsgByKey queryMsgByOffset
+  queryMsgByUniqueKey queryMsgTraceById restore statsAll story tail topicClusterList topicList topicRoute topicStatus`;
 
 const commandOf = ({ line }: Change) => line.slice(0, line.indexOf(' '));
 

@@ -1,6 +1,6 @@
 import { defineCommand, optional } from '../definition/command.js';
 import { name } from '../definition/values.js';
-import { changeBrokers, groupOption, targetOptions, targetOrOnlyCluster, topicOption } from './lookups.js';
+import { changeBrokers, groupOption, targetOptions, topicOption } from './lookups.js';
 
 const listSubscriptions = defineCommand({
   name: 'listSubscriptions',
@@ -20,10 +20,15 @@ const removeSubscription = defineCommand({
   summary: "Remove a group's subscription to a topic and its offsets there, so that the topic's messages no longer wait for the group",
   options: { groupName: groupOption, topicName: topicOption, ...targetOptions },
   async run({ groupName, topicName, ...named }, session) {
-    return changeBrokers(session, await targetOrOnlyCluster(session, named), 'masters', async (address) => {
+    const rows = await changeBrokers(session, named, 'masters', async (address) => {
       const lag = await session.admin.subscriptions.remove(groupName, topicName, { target: { address } });
       return lag === undefined ? { group: groupName, notFound: topicName } : { group: groupName, removed: topicName, lag };
     });
+    if (!session.hasFailures && rows.every((row) => row.notFound !== undefined))
+      session.output.note(
+        `the group ${groupName} has no subscription to ${topicName}: "rocketmq group subscriptions" lists those that exist`,
+      );
+    return rows;
   },
 });
 

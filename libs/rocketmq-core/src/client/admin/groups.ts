@@ -18,6 +18,7 @@ import {
   GetConsumeStats,
   GetSubscriptiongroupConfig,
   isRetryTopic,
+  ListSubscriptions,
   type MessageQueue,
   type MessageRequestMode,
   messageRequestModes,
@@ -29,6 +30,8 @@ import {
   retryTopic,
   SetMessageRequestMode,
   SubscriptionGroupConfig,
+  SubscriptionList,
+  type SubscriptionRow,
   topicOfPopRetry,
   UpdateAndCreateSubscriptiongroup,
   UpdateAndGetGroupForbidden,
@@ -107,9 +110,25 @@ export class GroupAdmin {
 
   /** What the group still waits for on these brokers: its backlog, its retries and its dead letters. @internal */
   async pending(group: string, addresses: readonly string[], limits: AdminCallLimits = {}): Promise<readonly PendingCount[]> {
-    const consumedAt = async (address: string) =>
-      (await this.rowsAt(address, { consumerGroup: group }, limits)).map(({ queue }) => queue.topic).filter((one) => !isRetryTopic(one));
+    const consumedAt = async (address: string) => [
+      ...(await this.rowsAt(address, { consumerGroup: group }, limits)).map(({ queue }) => queue.topic).filter((one) => !isRetryTopic(one)),
+      ...(await this.laggingAt(address, group, limits)).map(({ topic }) => topic),
+    ];
     return this.pendingIn(group, addresses, async (address) => [...(await consumedAt(address)), ...topicsOf(group)], limits);
+  }
+
+  /**
+   * The stored subscriptions with a lag, by their names in the cluster. Unlike the progress, they include those without offsets and those that
+   * a running group has dropped. Apache's brokers and earlier releases have none. @internal
+   */
+  async laggingAt(address: string, group: string | undefined, limits: AdminCallLimits): Promise<SubscriptionRow[]> {
+    try {
+      const { body } = await this.call.broker(address, ListSubscriptions, { consumerGroup: group }, limits);
+      return SubscriptionList.decode(body).subscriptions.filter(({ lag }) => lag > 0);
+    } catch (error) {
+      if (!isCallRefused(error) || error.retriable) throw error;
+      return [];
+    }
   }
 
   /** @throws InvalidInput unless `pending` finds nothing @internal */
@@ -127,7 +146,11 @@ export class GroupAdmin {
     const { call } = this;
     const doomedAt = async (address: string) => {
       const topics = [...(await topicsAt(address)), ...(await this.popRetryTopicsAt(address, group, limits))];
-      return Array.from(new Set(topics), (topic) => ({ address, topic: call.nameInCluster(topic), reader: call.nameInCluster(group) }));
+      return Array.from(new Set(topics.map((topic) => call.nameInCluster(topic))), (topic) => ({
+        address,
+        topic,
+        reader: call.nameInCluster(group),
+      }));
     };
     return (await this.guard?.count((await Promise.all(addresses.map(doomedAt))).flat(), limits)) ?? [];
   }

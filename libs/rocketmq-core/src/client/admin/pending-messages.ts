@@ -72,7 +72,7 @@ async function backlogs(
   if (lengthOf(ranges) === 0) return [];
   if (reader !== undefined && isRetryTopic(topic)) return [{ kind: 'retries', count: (await lagIn(tools, reader, ranges, limits)).lag }];
   const behind: (readonly [group: string, lag: number])[] = [];
-  for (const group of reader === undefined ? await tools.topics.groupsAt(topic, address, limits) : [reader]) {
+  for (const group of reader === undefined ? await readersOf(tools, { address, topic }, limits) : [reader]) {
     const lag = isSystemGroup(group) ? 0 : (await lagIn(tools, group, ranges, limits)).lag;
     // The members of a broadcasting group keep their offsets themselves.
     if (lag > 0 && (await tools.groups.connections(group, address, limits))?.messageModel !== 'BROADCASTING') behind.push([group, lag]);
@@ -80,6 +80,11 @@ async function backlogs(
   // The offsets of a deleted group can remain.
   const groups = behind.length === 0 ? undefined : await tools.groups.configs(address, limits);
   return behind.filter(([group]) => groups?.has(group)).map(([group, count]) => ({ kind: 'backlog', count, group, topic }));
+}
+
+async function readersOf({ topics, groups }: BrokerTools, { address, topic }: DoomedTopic, limits: AdminCallLimits): Promise<Set<string>> {
+  const subscribers = (await groups.laggingAt(address, undefined, limits)).filter((one) => one.topic === topic).map(({ group }) => group);
+  return new Set([...(await topics.groupsAt(topic, address, limits)), ...subscribers]);
 }
 
 /** The messages that the broker keeps in its own topics until they are due or committed. */

@@ -16,7 +16,7 @@ export async function groupsSharing(marks: TopicMarks, connection: RocketMQConne
   return new Set([...marked, ...own]);
 }
 
-/** @returns at least the age of the oldest message that one of the groups has not finished, or Infinity while a broker does not answer */
+/** @returns at least the age of the oldest message that one of the groups has not finished, or Infinity while it is unknown */
 export async function backlogAgeMs(connection: RocketMQConnection, groups: Iterable<string>, signal?: AbortSignal): Promise<number> {
   const admin = connection.unwrap().admin();
   let oldestMs = Infinity;
@@ -29,6 +29,9 @@ export async function backlogAgeMs(connection: RocketMQConnection, groups: Itera
       oldestMs = queues
         .filter(({ offsets }) => offsets.consumerOffset < offsets.brokerOffset)
         .reduce((oldest, { offsets }) => Math.min(oldest, Math.max(0, offsets.lastTimestamp)), oldestMs);
+      // The progress omits a topic in which the group has no offset, or whose listener has been rolled back.
+      const { items } = await admin.subscriptions.list({ group, signal });
+      if (items.some(({ topic, lag }) => lag > 0 && !queues.some(({ queue }) => queue.topic === topic))) return Infinity;
     } catch (error) {
       if (!isOperationFailed(error)) throw error;
       // A missing permission, or Apache's proxy, would otherwise stop the purge for good.
