@@ -52,6 +52,13 @@ describe('a group that the first gRPC consumer creates', () => {
     expect(orderAtBrokers('mixed')).toEqual([false, false]);
   });
 
+  it('starts at the first message of an old topic', async () => {
+    const client = bed.client();
+    await bed.createTopic('history');
+    for (const body of ['1', '2']) await client.send('history', body);
+    expect(bodiesOf(await client.take(2, 'archive', 'history')).toSorted()).toEqual(['1', '2']);
+  });
+
   it('does not replace an unordered group that exists', async () => {
     await bed.admin.groups.createOrUpdate({ groupName: 'statistics' });
     await bed.client().telemetry(settingsOf('statistics', 'steps'));

@@ -166,6 +166,38 @@ describe('the backlog of a stopped group', () => {
     await consume('billing', 'refunds', ['refund']);
   });
 
+  it('begins before the topic exists also on a broker that creates no topics', async () => {
+    await start({ autoCreateTopicEnable: false });
+    const subscriber = await set.client();
+    const consumer = subscriber.pushConsumer({ group: 'billing', subscriptions: new Map([['refunds', '*']]), onMessage: () => undefined });
+    await consumer.start();
+    await consumer.shutdown();
+    expect(await subscriptions()).toEqual(['billing refunds stopped']);
+  });
+
+  it('includes the retries of a group that pops when its subscription is removed', async () => {
+    await start();
+    await sendOrders(['0']);
+    await consume('billing', 'orders', ['0'], { loadBalancing: 'message' });
+    const [retries = ''] = protocol.popRetryTopics('billing', 'orders');
+    await client.admin().topics.createOrUpdate({ topic: retries, readQueueNums: 1, writeQueueNums: 1 });
+    expect((await master.caller.send(retries, 'retry')).code).toBe(0);
+    expect(await client.admin().subscriptions.remove('billing', 'orders')).toBe(1);
+  });
+
+  it('includes a queue that was taken from the topic before the group had finished it', async () => {
+    await start();
+    const resize = (count: number) =>
+      client.admin().topics.createOrUpdate({ topic: 'orders', readQueueNums: count, writeQueueNums: count });
+    await resize(2);
+    const queue = { topic: 'orders', brokerName: (await producer.send({ topic: 'orders', body: '0' })).queue.brokerName, queueId: 1 };
+    await consume('billing', 'orders', ['0']);
+    await producer.send({ topic: 'orders', body: '1' }, { queue });
+    await resize(1);
+    await fill();
+    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([{ ...backlog, count: 1 }]));
+  });
+
   it('includes a dead letter that was resent to it', async () => {
     await start();
     await failOrders(['0']);

@@ -27,10 +27,15 @@ function rowOf({ group, topic, isBroadcast }: Subscription, broker: Parts): Subs
   const { consumers, offsets, store, topics } = broker;
   if (isBroadcast) return { group, topic, lag: 0, state: 'broadcast' };
   let lag = 0;
-  for (let queueId = 0; queueId < (topics.find(topic)?.readQueueNums ?? 0); queueId += 1) {
-    const position = { group, topic, queueId };
-    lag += Math.max(0, store.maxQueueOffset(topic, queueId) - Math.max(0, offsets.query(position)) - doneCountOf(position, offsets, store));
-  }
+  // A removal gives up the POP retries too.
+  for (const name of [topic, ...popRetryTopics(group, topic)])
+    for (let queueId = 0; queueId < (topics.find(name)?.readQueueNums ?? 0); queueId += 1) {
+      const position = { group, topic: name, queueId };
+      lag += Math.max(
+        0,
+        store.maxQueueOffset(name, queueId) - Math.max(0, offsets.query(position)) - doneCountOf(position, offsets, store),
+      );
+    }
   const idle = consumers.find(group) === undefined ? 'stopped' : 'dropped';
   return { group, topic, lag, state: isRead(group, topic, broker) ? 'active' : idle };
 }

@@ -25,7 +25,7 @@ export interface QueueBacklog extends QueuePosition, Backlog, Pick<Subscription,
 
 export interface BacklogParts extends SubscriptionParts {
   readonly topics: Pick<TopicTable, 'find'>;
-  readonly store: Pick<MessageStore, 'maxQueueOffset' | 'offsetsBefore' | 'entriesOf' | 'findRecord'>;
+  readonly store: Pick<MessageStore, 'queueIdsOf' | 'maxQueueOffset' | 'offsetsBefore' | 'entriesOf' | 'findRecord'>;
   readonly offsets: Pick<OffsetTable, 'pairs' | 'query' | 'popRows'>;
   readonly expressions: Pick<SqlFilterTable, 'compile'>;
   readonly clock: Pick<Clock, 'monotonic' | 'nextTurn'>;
@@ -129,7 +129,7 @@ export class BacklogScan {
 
   /** As in the lag, a queue in which the group has no offset counts from its start. */
   private async laggingQueues(): Promise<Iterable<LaggingQueue>> {
-    const { offsets, store, topics, clock } = this.parts;
+    const { offsets, store, clock } = this.parts;
     const waiting = new Map<string, Subscription>();
     for (const one of allSubscriptions(this.parts).filter(({ isBroadcast }) => !isBroadcast))
       // A group can stop before it has an offset in its retry topic.
@@ -138,7 +138,7 @@ export class BacklogScan {
     await forEachInSlices(clock, waiting.values(), (subscription) => {
       const { group, topic } = subscription;
       let filters: Subscription['filters'] | undefined;
-      for (let queueId = 0; queueId < (topics.find(topic)?.readQueueNums ?? 0); queueId += 1) {
+      for (const queueId of this.queueIdsOf(subscription)) {
         const queueOffset = Math.max(0, offsets.query({ group, topic, queueId }));
         if (queueOffset >= store.maxQueueOffset(topic, queueId)) continue;
         const key = `${queueId} ${topic}`;
@@ -149,6 +149,15 @@ export class BacklogScan {
       }
     });
     return queues.values();
+  }
+
+  /** A group also waits for a queue that it cannot read at present, if that queue takes messages or the group has read it before. */
+  private queueIdsOf({ group, topic }: Subscription): number[] {
+    const { offsets, store, topics } = this.parts;
+    const config = topics.find(topic);
+    if (config === undefined) return [];
+    const count = Math.max(config.readQueueNums, config.writeQueueNums);
+    return store.queueIdsOf(topic).filter((queueId) => queueId < count || offsets.query({ group, topic, queueId }) >= 0);
   }
 
   /** A running group skips what its present members do not subscribe to. @returns no filter if every message matches */

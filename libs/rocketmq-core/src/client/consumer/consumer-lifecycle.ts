@@ -1,5 +1,5 @@
 import { OperationFailed } from '../../base/index.js';
-import { AUTO_CREATE_TOPIC } from '../../protocol/index.js';
+import { SELF_TEST_TOPIC } from '../../protocol/index.js';
 import type { Clock } from '../../runtime/index.js';
 import type { ConsumeFromWhere } from '../config/consumer-options.js';
 import type { BrokerCalls } from '../instance/calls.js';
@@ -144,8 +144,9 @@ export class ConsumerLifecycle {
   async watch(topic: string): Promise<void> {
     const { routes, table, clock } = this.parts;
     if (!this.watches.has(topic)) this.watches.set(topic, routes.watch([topic]));
-    // Without a route, no broker would get a heartbeat, and so none would keep the topic's first messages for the group.
-    if (!(await routes.refresh(topic)) && !topic.startsWith('%')) await routes.refresh(AUTO_CREATE_TOPIC).catch(() => undefined);
+    // Without a route, no broker would get a heartbeat, and so none would keep the topic's first messages for the group. Every broker has
+    // this system topic, whether or not it creates topics automatically.
+    if (!(await routes.refresh(topic)) && !topic.startsWith('%')) await routes.refresh(SELF_TEST_TOPIC).catch(() => undefined);
     if (this.watches.has(topic)) this.firstQueues.note(topic, table.subscribeQueues(topic), clock.now());
   }
 
