@@ -135,8 +135,14 @@ export class Year {
     };
     const [name, run] = Object.entries(events)[random.below(5 * Object.keys(events).length)] ?? [];
     if (name === undefined || run === undefined) return;
+    try {
+      await (name === 'a backup is restored' ? run() : this.do(run()));
+    } catch (error) {
+      // On a nearly full disk, a running backup gives way too.
+      if (String(error).includes('READ_BACKUP') && String(error).includes('the disk is filling up')) return;
+      throw error;
+    }
     this.note(name, group.name);
-    await (name === 'a backup is restored' ? run() : this.do(run()));
     await this.awaitSet();
   }
 
