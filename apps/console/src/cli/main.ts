@@ -37,6 +37,10 @@ async function runCommand(): Promise<void> {
   }
 }
 
+// These two have parsers of their own, which alone know their options.
+if (process.argv[2] === 'help' && ['serve', 'console'].includes(process.argv[3] ?? ''))
+  process.argv.splice(2, 2, process.argv[3] as string, '--help');
+
 if (process.argv[2] === 'console') {
   process.argv.splice(2, 1);
   await import('../main.js');
