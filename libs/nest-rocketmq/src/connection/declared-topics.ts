@@ -10,9 +10,9 @@ const isOfTheBroker = (topic: string): boolean => topic.startsWith('%');
 
 /** The entries of the option `topics`, and those that features have added. A configuration file may give a name as a number. */
 export const sentTopics = (
-  { topics = [] }: RocketMQConnectionOptions,
+  { topics }: RocketMQConnectionOptions,
   added: RocketMQConnectionOptions['topics'] = [],
-): readonly Declaration[] => [...topics, ...added].map((one) => (typeof one === 'object' ? one : { topic: String(one) }));
+): readonly Declaration[] => [...(topics ?? []), ...added].map((one) => (typeof one === 'object' ? one : { topic: String(one) }));
 
 /**
  * The topics of the listeners and those that the application sends to, each once and with the settings for its creation.

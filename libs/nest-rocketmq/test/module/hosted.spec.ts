@@ -117,6 +117,12 @@ describe('clusterPlan', () => {
     expect(clusterPlan(app).permissions).toContainEqual({ resource: 'Topic:prices', actions: ['Pub', 'Sub'] });
   });
 
+  it('refuses a text as the list of topics, whose letters would become topics', async () => {
+    const options = { topics: 'orders' as never };
+    await expect(compiled(options)).rejects.toThrow('topics must be an array');
+    expect(() => RocketMQModule.forFeature(options)).toThrow('topics must be an array');
+  });
+
   it('lists what the listeners and the option topics declare, without a start', async () => {
     const app = await compiled({ topics: [{ ...topics.change, writeQueueNums: 2, readQueueNums: 2 }, 'logs'], role: () => false });
     expect(clusterPlan(app, { cluster: 'East' }).toTable()).toBe(`Topic      Message type           Queues  Who may send
