@@ -119,6 +119,17 @@ describe('the backlog of a stopped group', () => {
     expect((await master.caller.send('orders', 'new')).code).toBe(0);
   });
 
+  it('outlasts a broadcasting member, even if only offsets record the subscription', async () => {
+    await start();
+    await client.admin().groups.createOrUpdate({ groupName: 'billing' });
+    await sendOrders(range(4));
+    await master.caller.call(protocol.UpdateConsumerOffset, { ...position, commitOffset: 1 });
+    const { consumer } = await listen('billing', 'orders', { messageModel: 'BROADCASTING' });
+    await consumer.shutdown();
+    await fill();
+    await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([backlog]));
+  });
+
   it('keeps nothing after its group has been deleted', async () => {
     await start();
     const end = await stopWithBacklog();

@@ -26,7 +26,7 @@ export interface QueueBacklog extends QueuePosition, Backlog, Pick<Subscription,
 export interface BacklogParts extends SubscriptionParts {
   readonly topics: Pick<TopicTable, 'find'>;
   readonly store: Pick<MessageStore, 'queueIdsOf' | 'maxQueueOffset' | 'offsetsBefore' | 'entriesOf' | 'findRecord'>;
-  readonly offsets: Pick<OffsetTable, 'pairs' | 'query' | 'popRows'>;
+  readonly offsets: Pick<OffsetTable, 'pairs' | 'ofTopic' | 'query' | 'popRows'>;
   readonly expressions: Pick<SqlFilterTable, 'compile'>;
   readonly clock: Pick<Clock, 'monotonic' | 'nextTurn'>;
 }

@@ -30,7 +30,7 @@ export interface Subscription {
 
 export interface SubscriptionParts {
   readonly groups: Pick<GroupTable, 'find' | 'all' | 'put'>;
-  readonly offsets: Pick<OffsetTable, 'pairs'>;
+  readonly offsets: Pick<OffsetTable, 'pairs' | 'ofTopic'>;
   readonly consumers: Pick<ConsumerTable, 'hasUnsubscribed' | 'find'>;
 }
 
@@ -62,9 +62,9 @@ export const liveEntries = (group: string, { consumers }: Pick<SubscriptionParts
 
 /**
  * Stores the subscriptions of a member that has sent a heartbeat. The filters of a topic are replaced only when a new one appears, so they
- * do not depend on the order in which the members stop. A broadcasting member ends no subscription of other members.
+ * do not depend on the order in which the members stop. A broadcasting member ends no subscription of other members, even if only their offsets record it.
  */
-export function noteSubscriptions(config: SubscriptionGroupConfig, peerId: number, parts: Omit<SubscriptionParts, 'offsets'>): void {
+export function noteSubscriptions(config: SubscriptionGroupConfig, peerId: number, parts: SubscriptionParts): void {
   const { groupName: group, subscriptionDataSet: stored = [] } = config;
   const online = parts.consumers.find(group);
   const isBroadcast = online?.messageModel === 'BROADCASTING';
@@ -72,6 +72,7 @@ export function noteSubscriptions(config: SubscriptionGroupConfig, peerId: numbe
   const added = (online?.parties.all.find(({ members }) => members.has(peerId))?.data ?? [])
     .map((data) => entryOf(data, isBroadcast ? BROADCAST_VERSION : 0))
     .filter((entry) => !known.has(isBroadcast ? entry.topic : textOf(entry)))
+    .filter(({ topic }) => !isBroadcast || parts.offsets.ofTopic(group, topic) === undefined)
     .filter(({ topic }) => !isRetryTopic(topic) && isConsumption(group, topic) && topicProblem(topic) === undefined);
   if (added.length === 0) return;
   const topics = new Set(added.map(({ topic }) => topic));
