@@ -5,10 +5,11 @@ type Task = () => Promise<void>;
  * before `onModuleInit` and `onApplicationBootstrap`.
  */
 export class ReadyGate {
-  /** Called when a task begins to wait. */
-  onWait: () => void = () => undefined;
   private opened = false;
   private waiting: Task[] = [];
+
+  /** @param onWait called when a task begins to wait */
+  constructor(private readonly onWait: () => void) {}
 
   get isOpen(): boolean {
     return this.opened;
@@ -28,7 +29,7 @@ export class ReadyGate {
 
   /** For an application that is ready from the beginning. */
   static alreadyOpen(): ReadyGate {
-    const gate = new ReadyGate();
+    const gate = new ReadyGate(() => undefined);
     gate.opened = true;
     return gate;
   }

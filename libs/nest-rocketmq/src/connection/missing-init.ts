@@ -1,7 +1,7 @@
 import { Logger } from '@nestjs/common';
 import type { Clock, Timer } from 'rocketmq-core/client';
 import { detached } from 'rocketmq-core/internal/runtime';
-import { pastLogBuffer } from '../../telemetry/log-entry.js';
+import { pastLogBuffer } from '../telemetry/log-entry.js';
 
 const INIT_WAIT_MS = 10_000;
 
