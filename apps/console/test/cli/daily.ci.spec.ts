@@ -37,7 +37,7 @@ it('begins its help with everyday commands, each of which exists', async () => {
 it.each(['dlq --help', 'DLQ -h', 'help dlq', '--help dlq'])('%s lists the short forms that begin with that word', async (line) => {
   const { code, stdout } = await run(line);
   expect(code).toBe(0);
-  expect(stdout.match(/(?<=^ {2})\w+ \w+/gm)).toEqual(['dlq list', 'dlq show', 'dlq resend', 'dlq dismiss', 'dlq restore']);
+  expect(stdout.match(/(?<=^ {2})\w+ \w+/gm)).toEqual(['dlq list', 'dlq show', 'dlq resend', 'dlq dismiss', 'dlq restore', 'dlq move']);
 });
 
 it.each([
