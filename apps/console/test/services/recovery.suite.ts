@@ -20,11 +20,11 @@ export interface RecoveryCluster {
 const until = (what: string, holds: () => boolean | Promise<boolean>) =>
   eventually(what, async () => holds(), Boolean, { timeoutMs: 90_000, pauseMs: 100 });
 
-/** @param start starts a cluster. One that has backups keeps its store in `store` below the folder */
+/** @param start starts a cluster. Our broker, which has backups, keeps its store in `store` below the folder */
 export function recoveryProcedures(
   dialect: 'postgres' | 'mysql',
   start: (folder: string) => Promise<RecoveryCluster>,
-  hasBackups: boolean,
+  isOurBroker: boolean,
 ): void {
   let [page, folder] = ['', ''];
   let cluster: RecoveryCluster;
@@ -114,7 +114,7 @@ export function recoveryProcedures(
     expect(shipping.skipped).toEqual([true, true, true]);
   });
 
-  if (hasBackups)
+  if (isOurBroker)
     it('sends the lost messages before the waiting ones after the broker was restored', async () => {
       await run('backup --to /backups/monday');
       await shipping.stop();
@@ -146,18 +146,23 @@ export function recoveryProcedures(
   });
 
   it('renames a group that has retries', async () => {
-    await deploy(billing, { before: ({ id }) => (id % 2 === 0 ? Retry({ delayMs: 3_600_000 }) : undefined) });
+    await deploy(billing, { before: ({ id }) => (id % 2 === 0 ? Retry({ delayMs: 5000 }) : undefined) });
     await place(4);
     for (const service of all()) await until('the first attempts', () => service.isIdle());
     await billing.stop();
-    const [copy, reset, remove] = blocksOf('Rename a group', 'sh');
+    const [copy, reset, remove, removeOnApache] = blocksOf('Rename a group', 'sh');
     expect(await run(copy)).toContain('retries: 2, dead letters: 0');
+    await deploy(billing);
+    await expectEachOrderOnce();
+    await billing.stop();
+    await place(2);
+    expect(await run(copy)).not.toMatch(/retries: [1-9]/);
     await run(reset);
     expect(blocksOf('Rename a group', 'js')[0]).toContain("keyGroup: 'billing'");
     billingRelease = { group: 'invoicing', idempotent: { ...billingRelease.idempotent, keyGroup: 'billing' } };
     await deploy(billing);
     await expectEachOrderOnce();
-    await run(remove);
+    await run(isOurBroker ? remove : removeOnApache);
   });
 
   it('keeps the order of a key when the name server moves, even if the alias is set late', async () => {
