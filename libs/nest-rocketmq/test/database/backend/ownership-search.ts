@@ -5,7 +5,7 @@ import { fc } from '../../../../rocketmq-core/test/kit/fast-check.js';
 import type { RocketMQOutbox, RocketMQTemplate } from '../../../src/index.js';
 import { signal } from '../../kit/listening.js';
 
-const PROGRAMS = 18;
+export const PROGRAMS = 18;
 const AT_ONCE = 2;
 
 export type Write = (id: string) => PromiseLike<unknown>;

@@ -3,7 +3,7 @@ import type { Pool } from 'pg';
 import type { DataSource } from 'typeorm';
 import { seedsOf } from '../../../../rocketmq-core/test/kit/seeds.js';
 import { SEARCH_TIMEOUT_MS, searches } from '../../../../rocketmq-core/test/kit/sizes.js';
-import { inHelper, searchOwnership, type Way } from '../../database/backend/ownership-search.js';
+import { inHelper, PROGRAMS, searchOwnership, type Way } from '../../database/backend/ownership-search.js';
 import type { Library } from '../database/libraries.js';
 import { insert, type Begin } from '../database/ordinary-code.js';
 import { select } from '../database/service.js';
@@ -46,12 +46,19 @@ function waysOf({ library, dialect }: World, name: string): Way[] {
   ];
 }
 
+/**
+ * After a rollback to a savepoint, MySQL keeps the gap of each undone row locked. These rows give each program a gap of its own, and the
+ * writes on other connections lie after all of them, so that no program waits for itself or deadlocks with another.
+ */
+const BOUNDARIES = Array.from({ length: PROGRAMS }, (_, name) => insert(`${name}/z`));
+const ELSEWHERE = 'z ';
+
 export function ownershipSearch(world: World, rival: () => Library, name: string): void {
   it(
     'delivers the message of a generated program only if its write has committed, and loses none',
     async () => {
       for (const seed of seedsOf(searches.atomicity)) {
-        await world.execute('DELETE FROM writes');
+        await world.execute('DELETE FROM writes', ...BOUNDARIES);
         const { topic, library } = world;
         const first = await world.start();
         // In a test, nothing waits for another instance to notice that the topic uses the outbox.
@@ -64,8 +71,9 @@ export function ownershipSearch(world: World, rival: () => Library, name: string
             templates: [first.template, second.template],
             outbox: first.outbox,
             ways: waysOf(world, name),
-            writeElsewhere: (id) => library.ordinary.run(insert(id)),
-            written: async () => (await select<{ id: string }>(library, 'SELECT id FROM writes')).map(({ id }) => id),
+            writeElsewhere: (id) => library.ordinary.run(insert(ELSEWHERE + id)),
+            written: async () =>
+              (await select<{ id: string }>(library, 'SELECT id FROM writes')).map(({ id }) => id.replace(ELSEWHERE, '')),
             published: () => first.outboxSent().then(() => world.published<string>()),
           },
           seed,
