@@ -281,40 +281,6 @@ describe('the console', () => {
     await expectSoon(positions, [0, 1]);
   });
 
-  it('follows the login of another tab, shows no unreadable count as 0, and says why an export fails', async () => {
-    await traffic.admin.users.create({ username: 'narrow', password: 'secret' });
-    await traffic.admin.acls.put('narrow', [{ resource: 'Cluster:*', actions: ['Get'], decision: 'Allow' }]);
-    await viewer.open('topics?topic=orders');
-    const other = await Viewer.inTabOf(context, running.url);
-    await other.open('users');
-    await other.click('Log out operator');
-    await logIn(other, 'narrow', 'secret');
-    await other.page.close();
-    await viewer.sees('Log out narrow');
-    await expectSoon(() => Promise.all(['Messages', 'Queues'].map(figure)), ['–', '–']);
-    await viewer.open('groups?group=billing');
-    await expectSoon(() => figure('Members'), '–');
-    await viewer.open('dead-letters');
-    await viewer.rows('Groups', 'billing').waitFor();
-    await viewer.screenshot('truth/narrow-user');
-    expect(await viewer.page.getByRole('cell', { name: '0', exact: true }).count()).toBe(0);
-
-    await viewer.open('messages?topic=orders');
-    await viewer.click('Export CSV');
-    await viewer.page
-      .getByRole('alert')
-      .filter({ hasText: /does not have permission.*narrow has no permission/ })
-      .waitFor();
-    await viewer.screenshot('truth/failed-export');
-    // The session ends only now, so that no other request of the page notices it first.
-    await viewer.page.route('**/api/messages.csv*', async (route) => {
-      await context.request.delete(`${running.url}api/session`, { headers: { 'X-RocketMQ-Console': '1' } });
-      await route.continue();
-    });
-    await viewer.click('Export CSV');
-    await viewer.page.getByRole('heading', { name: 'Log in' }).waitFor();
-  });
-
   it('counts the retries and dead letters of a group before it deletes them, and refuses without Force', async () => {
     await (await failingGroup('doomed', 2)).shutdown();
     await traffic.send('doomed', numbered('retry', 3));
@@ -350,5 +316,39 @@ describe('the console', () => {
     await viewer.open('messages?find=fleeting-0');
     await viewer.sees('Discarded with its topic');
     expect((await traffic.admin.delayed.list({ topic: 'fleeting' })).items).toEqual([]);
+  });
+
+  it('follows the login of another tab, shows no unreadable count as 0, and says why an export fails', async () => {
+    await traffic.admin.users.create({ username: 'narrow', password: 'secret' });
+    await traffic.admin.acls.put('narrow', [{ resource: 'Cluster:*', actions: ['Get'], decision: 'Allow' }]);
+    await viewer.open('topics?topic=orders');
+    const other = await Viewer.inTabOf(context, running.url);
+    await other.open('users');
+    await other.click('Log out operator');
+    await logIn(other, 'narrow', 'secret');
+    await other.page.close();
+    await viewer.sees('Log out narrow');
+    await expectSoon(() => Promise.all(['Messages', 'Queues'].map(figure)), ['–', '–']);
+    await viewer.open('groups?group=billing');
+    await expectSoon(() => figure('Members'), '–');
+    await viewer.open('dead-letters');
+    await viewer.rows('Groups', 'billing').waitFor();
+    await viewer.screenshot('truth/narrow-user');
+    expect(await viewer.page.getByRole('cell', { name: '0', exact: true }).count()).toBe(0);
+
+    await viewer.open('messages?topic=orders');
+    await viewer.click('Export CSV');
+    await viewer.page
+      .getByRole('alert')
+      .filter({ hasText: /does not have permission.*narrow has no permission/ })
+      .waitFor();
+    await viewer.screenshot('truth/failed-export');
+    // The session ends only now, so that no other request of the page notices it first.
+    await viewer.page.route('**/api/messages.csv*', async (route) => {
+      await context.request.delete(`${running.url}api/session`, { headers: { 'X-RocketMQ-Console': '1' } });
+      await route.continue();
+    });
+    await viewer.click('Export CSV');
+    await viewer.page.getByRole('heading', { name: 'Log in' }).waitFor();
   });
 });
