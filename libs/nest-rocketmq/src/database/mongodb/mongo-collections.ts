@@ -50,7 +50,7 @@ export class MongoCollections {
       const keyText = JSON.stringify(key);
       if (found.some((index) => JSON.stringify(index.key) === keyText && index.expireAfterSeconds === options.expireAfterSeconds)) continue;
       // `createIndex` takes the write concern in a different argument since version 8 of the driver.
-      if (mayCreate) await collection.createIndexes([{ key, ...options }], { writeConcern: { w: 'majority' } });
+      if (mayCreate) await collection.createIndexes([{ key, ...options }], { signal, writeConcern: { w: 'majority' } });
       else if (isOptional !== true)
         commands.push(`db.getCollection("${collection.collectionName}").createIndex(${keyText}, ${JSON.stringify(options)})`);
     }

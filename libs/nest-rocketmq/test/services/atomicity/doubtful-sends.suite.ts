@@ -198,6 +198,16 @@ export function leavingMethods(world: World): void {
     );
     expect([await published(), await world.count('writes')]).toEqual([['kept'], 1]);
   });
+
+  it("undoes the write and the send of a method that supports the module's transaction", async () => {
+    const { database, send, published } = await start(world);
+    const { library } = world;
+    await declining(
+      (work) => database.transaction(work),
+      async () => void (await library.support!(async () => void (await library.ordinary.run(insert('undone')), await send('undone')))),
+    );
+    expect([await published(), await world.count('writes')]).toEqual([[], 0]);
+  });
 }
 
 export function prismaExtensions(world: World): void {

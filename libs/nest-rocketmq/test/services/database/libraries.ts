@@ -58,6 +58,8 @@ export interface Library<Tx = unknown> {
   inNewContext?<T>(work: () => T): T;
   /** Runs the work as a method with the propagation `NOT_SUPPORTED`. */
   suspend?(work: () => Promise<unknown>): Promise<unknown>;
+  /** Runs the work as a method with the propagation `SUPPORTS`. */
+  support?(work: () => Promise<unknown>): Promise<unknown>;
   /** Runs the work as a method with the propagation `REQUIRES_NEW`. */
   independently?(work: () => Promise<unknown>): Promise<unknown>;
   /** Commits an independent transaction, which has the hook. */
@@ -269,6 +271,7 @@ const nestjsCls: OpenLibrary = async (dialect, url) => {
     inNewContext: (work) => app.get(ClsService).run({ ifNested: 'override' }, work),
     independently: (work) => host.withTransaction(Propagation.RequiresNew, work),
     suspend: (work) => host.withTransaction(Propagation.NotSupported, work),
+    support: (work) => host.withTransaction(Propagation.Supports, work),
   });
 };
 
@@ -286,6 +289,7 @@ const typeOrmTransactional: OpenLibrary = async (dialect, url) => {
     write: (_, text) => ambient.runInTransaction(() => source.query(text)),
     independently: (work) => ambient.runInTransaction(work, { propagation: ambient.Propagation.REQUIRES_NEW }),
     suspend: (work) => ambient.runInTransaction(work, { propagation: ambient.Propagation.NOT_SUPPORTED }),
+    support: (work) => ambient.runInTransaction(work, { propagation: ambient.Propagation.SUPPORTS }),
     afterInnerCommit: (hook) =>
       ambient.runInTransaction(() => Promise.resolve(ambient.runOnTransactionCommit(hook)), {
         propagation: ambient.Propagation.REQUIRES_NEW,

@@ -58,7 +58,10 @@ function watch<Tx>(host: Host<Tx> & { readonly [WATCH]?: Watch }): Watch {
 function joiningGuardOf<Tx>(guard: Guard<Tx>, host: Host<Tx>): Guard<Tx> {
   const leaving = (find: FindTransaction, name: 'withTransaction' | 'withoutTransaction') => {
     const original = host[name].bind(host);
+    // The host runs a `SUPPORTS` method through `withoutTransaction`, which has not been overridden yet at this point.
+    const stay = hasMethods(host, 'withoutTransaction') ? host.withoutTransaction.bind(host) : original;
     override(host, name, async <T>(...args: unknown[]) => {
+      if (args[0] === 'SUPPORTS' && !host.isTransactionActive() && find() !== undefined) return stay<T>(args.at(-1));
       const transaction = name === 'withoutTransaction' || LEAVING.includes(args[0] as string) ? find() : undefined;
       return transaction?.outside(() => original<T>(...args)) ?? original<T>(...args);
     });
