@@ -203,7 +203,7 @@ export function leavingMethods(world: World): void {
     const { database, send, published } = await start(world);
     const { library } = world;
     await declining(
-      (work) => database.transaction(work),
+      (work) => database.transaction(() => work(library.ordinary.run)),
       async () => void (await library.support!(async () => void (await library.ordinary.run(insert('undone')), await send('undone')))),
     );
     expect([await published(), await world.count('writes')]).toEqual([[], 0]);
