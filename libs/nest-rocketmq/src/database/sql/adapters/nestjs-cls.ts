@@ -1,5 +1,5 @@
 import type { DatabaseAdapter } from '../base/database-adapter.js';
-import type { FindTransaction, Guard, GuardedTransaction } from '../base/interception.js';
+import type { Guard, GuardedTransaction } from '../base/interception.js';
 import { hasMethods, override } from './pools.js';
 import { outsideApplication } from '../../../connection/send-scope.js';
 import { isolationLevelIn } from '../../../receiving/idempotency/isolation-level.js';
@@ -56,21 +56,20 @@ function watch<Tx>(host: Host<Tx> & { readonly [WATCH]?: Watch }): Watch {
 
 /** The host knows nothing of a transaction that the queries of its client join, so it would not leave that transaction by itself. */
 function joiningGuardOf<Tx>(guard: Guard<Tx>, host: Host<Tx>): Guard<Tx> {
-  const leaving = (find: FindTransaction, name: 'withTransaction' | 'withoutTransaction') => {
-    const original = host[name].bind(host);
-    // The host runs a `SUPPORTS` method through `withoutTransaction`, which has not been overridden yet at this point.
-    const stay = hasMethods(host, 'withoutTransaction') ? host.withoutTransaction.bind(host) : original;
-    override(host, name, async <T>(...args: unknown[]) => {
-      if (args[0] === 'SUPPORTS' && !host.isTransactionActive() && find() !== undefined) return stay<T>(args.at(-1));
-      const transaction = name === 'withoutTransaction' || LEAVING.includes(args[0] as string) ? find() : undefined;
-      return transaction?.outside(() => original<T>(...args)) ?? original<T>(...args);
-    });
-  };
   return {
     ...guard,
     intercept(find, watch) {
       guard.intercept(find, watch);
-      for (const name of ['withTransaction', 'withoutTransaction'] as const) if (hasMethods(host, name)) leaving(find, name);
+      const leave = async <T>(run: () => Promise<T>) => find()?.outside(run) ?? run();
+      const begin = host.withTransaction.bind(host);
+      const suspend = hasMethods(host, 'withoutTransaction') ? host.withoutTransaction.bind(host) : undefined;
+      override(host, 'withTransaction', async <T>(...args: unknown[]) => {
+        // The host would run this method through the override of `withoutTransaction`, and so outside the transaction.
+        if (args[0] === 'SUPPORTS' && suspend !== undefined && !host.isTransactionActive() && find() !== undefined)
+          return suspend<T>(args.at(-1));
+        return LEAVING.includes(args[0] as string) ? leave(() => begin<T>(...args)) : begin<T>(...args);
+      });
+      if (suspend !== undefined) override(host, 'withoutTransaction', <T>(...args: unknown[]) => leave(() => suspend<T>(...args)));
     },
   };
 }
