@@ -177,6 +177,8 @@ export async function startJavaBroker(options: JavaBrokerOptions): Promise<JavaS
     // Apache refuses sends that have waited for 200 ms, which happens on a busy machine and is not what these tests compare.
     brokerFastFailureEnable: false,
     osPageCacheBusyTimeOutMills: 60_000,
+    // Apache closes its connection to a name server that needs 3 s for an answer, and has no routes until it registers again, up to 30 s later.
+    clientCloseSocketIfTimeout: false,
     // TransactionMetricsFlushService spins on a processor until its first interval, by default 10 s, has passed.
     transactionMetricFlushInterval: 500,
     // TimerWheel.flush compares 38 MB byte by byte, which takes half a second without the optimizing compiler. The default is 1 s.
