@@ -15,6 +15,7 @@ import {
 } from '../../../src/index.js';
 import { rowsOf } from '../../../src/database/sql/base/database-adapter.js';
 import { RocketMQTestingModule, type RocketMQTesting } from '../../../testing/index.js';
+import { warningLogger } from '../../kit/warning-logger.js';
 import type { Library } from './libraries.js';
 
 export interface ServiceOptions extends Partial<RocketMQDatabaseOptions> {
@@ -67,10 +68,7 @@ export class Service {
     })
     class App {}
     const warnings: string[] = [];
-    // The tests of a file share a broker, which sums up the refusals of earlier tests a minute after them.
-    const warn = (text: unknown) => String(text).startsWith('further requests were refused') || warnings.push(JSON.stringify(text));
-    const logger = { log: () => undefined, warn, error: warn };
-    const app = await NestFactory.createApplicationContext(App, { logger, abortOnError: false });
+    const app = await NestFactory.createApplicationContext(App, { logger: warningLogger(warnings), abortOnError: false });
     const at = warnings.findIndex((text) =>
       [library.adapter, library.adapter.transparent].some((one) => text === JSON.stringify(one?.warning)),
     );

@@ -17,6 +17,7 @@ import {
   type RuntimeListener,
 } from '../../../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from '../../../testing/index.js';
+import { warningLogger } from '../../kit/warning-logger.js';
 
 interface ServiceOptions extends Partial<RocketMQDatabaseOptions<MongoAdapter>>, Pick<ModuleMetadata, 'imports' | 'providers'> {
   readonly rocketmq?: RocketMQConnectionOptions;
@@ -72,11 +73,7 @@ export class MongoWorld {
     })
     class App {}
     const warnings: string[] = [];
-    const warn = (text: unknown) => warnings.push(JSON.stringify(text));
-    const app = await NestFactory.createApplicationContext(App, {
-      logger: { log: () => undefined, warn, error: warn },
-      abortOnError: false,
-    });
+    const app = await NestFactory.createApplicationContext(App, { logger: warningLogger(warnings), abortOnError: false });
     this.apps.push(app);
     return {
       app,
