@@ -98,6 +98,20 @@ describe('a long advance of the test clock', () => {
     expect(problems.filter((text) => !/max delay|further requests were refused|returned Retry/.test(String(text)))).toEqual([]);
   });
 
+  it.each<RocketMQTestingOptions>([{}, ...ifLong<RocketMQTestingOptions>({ replicas: 3 })])(
+    'logs no problem and takes few steps after the test has read a topic, with %j',
+    async (broker) => {
+      const { testing, template, problems, steps } = await start(broker, {});
+      await template.send('reminders', 'now');
+      await template.send('reminders', 'later', { delayMs: 5 * HOUR_MS });
+      expect(await testing.published('reminders')).toHaveLength(1);
+      await testing.advance(365 * DAY_MS);
+      expect(await testing.published('reminders')).toHaveLength(2);
+      expect(problems).toEqual([]);
+      expect(steps()).toBeLessThan(80);
+    },
+  );
+
   it.each<Listener>([{ orderly: true }, ...ifLong<Listener>({}, { loadBalancing: 'message' })])(
     'keeps to the rate limit of a listener with %j',
     async (listener) => {
