@@ -44,6 +44,10 @@ export class SharingScene {
     return client;
   }
 
+  clientWithId(clientId: string): ClientInstance {
+    return this.clients.find((client) => client.clientId === clientId)!;
+  }
+
   /** Sends one message after the other: to the queues in turn, or with a sharding key to one of them. */
   async send(bodies: readonly string[], { tags, shardingKey }: { readonly tags?: string; readonly shardingKey?: string } = {}) {
     const producer = this.ownClient.producer({ group: this.name, sendMsgTimeoutMs: PATIENCE_MS });

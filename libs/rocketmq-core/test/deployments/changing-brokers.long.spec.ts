@@ -47,7 +47,7 @@ describe.each(['queue', 'message'] as const)('the subscriber of a tag reaches a 
   it('keeps its messages at an added broker', async () => {
     const next = await start('new', 'paid || refunded');
     await met(await start('old', 'paid'), next);
-    const arrive = keepAway(next);
+    const arrive = keepAway(scene, next);
     await cluster.startBroker({ brokerName: 'broker-b' });
     await scene.admin.topics.createOrUpdate({ topic: TOPIC, readQueueNums: 2, writeQueueNums: 2 }, 'all');
     await sleep(new SystemClock(), 1000);
@@ -57,14 +57,14 @@ describe.each(['queue', 'message'] as const)('the subscriber of a tag reaches a 
   it('keeps its messages at a restarted broker that has forgotten the members', async () => {
     const next = await start('new', 'paid || refunded');
     await met(await start('old', 'paid'), next);
-    const arrive = keepAway(next);
+    const arrive = keepAway(scene, next);
     const file = join(cluster['folder'], 'broker-a', 'config', 'consumerParties.json');
     await restart(() => rmSync(file));
     await expectRefunds(arrive);
   });
 
   it('keeps its messages from a member that starts after the restart of the broker', async () => {
-    const arrive = keepAway(await start('new', 'paid || refunded'));
+    const arrive = keepAway(scene, await start('new', 'paid || refunded'));
     await restart(() => undefined);
     await start('old', 'paid');
     await expectRefunds(arrive);

@@ -94,11 +94,18 @@ export const mixedMembers: [title: string, queueCount: number, play: (scene: Sha
 ];
 
 /** Keeps the heartbeats of a member from the brokers, as if it had not found them yet. @returns a function that ends this */
-export function keepAway(member: Member): () => Promise<void> {
-  const { membership, calls } = member['parts'];
+export function keepAway(scene: SharingScene, member: Member): () => Promise<void> {
+  const { membership, clientId } = member['parts'];
+  // The client sends the heartbeats, and does not use the consumer's `calls` for them.
+  const calls = scene.clientWithId(clientId)['calls'];
   const heartbeat = calls.heartbeat.bind(calls);
-  calls.heartbeat = () => Promise.reject(new Error('the broker has not been found yet'));
+  let withheldCount = 0;
+  calls.heartbeat = () => {
+    withheldCount += 1;
+    return Promise.reject(new Error('the broker has not been found yet'));
+  };
   return () => {
+    expect(withheldCount).toBeGreaterThan(0);
     calls.heartbeat = heartbeat;
     return membership.announce();
   };

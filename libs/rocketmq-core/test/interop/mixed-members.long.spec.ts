@@ -44,7 +44,7 @@ describe('members that differ at Apache 5.5.1', () => {
       const next = await versions.start('new', 'paid || refunded');
       const old = await versions.start('old', 'paid');
       await met(old, next);
-      const arrive = keepAway(next);
+      const arrive = keepAway(scene, next);
       await cluster.restartBroker();
       await scene.send(numbered(4), { tags: 'refunded' });
       const held = () => Promise.resolve(old.figures().reduce((sum, { heldCount }) => sum + heldCount, 0));
