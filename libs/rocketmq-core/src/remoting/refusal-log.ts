@@ -24,6 +24,17 @@ const outcomes: ReadonlySet<number> = new Set([
   ResponseCode.FILTER_DATA_NOT_LATEST,
 ]);
 
+function isNormalWork({ request, code, reason = '' }: Refusal): boolean {
+  if (outcomes.has(code)) return true;
+  // Tools ask this way whether a topic exists yet.
+  if (code === ResponseCode.TOPIC_NOT_EXIST) return request === GetTopicStatsInfo.name || request === GetTopicConfig.name;
+  // A pull can arrive before the heartbeat that names its group or topic, and members that disagree about topics are logged as a conflict.
+  // A refusal by `rejectPullConsumerEnable` has the same code.
+  if (code === ResponseCode.SUBSCRIPTION_NOT_EXIST) return !reason.includes('rejected by server');
+  // A requester says no to a check by rejecting it. The broker's handler logs the other pushes that fail with this remark.
+  return reason.startsWith('push reply message to ');
+}
+
 /**
  * Logs refused requests. A client that is refused often tries again at once, so each client, command and code has one line in a period, all together
  * have ten, and the rest is counted.
@@ -38,12 +49,9 @@ export class RefusalLog {
     private readonly logger: Logger,
   ) {}
 
-  note({ client, request, code, reason }: Refusal): void {
-    if (outcomes.has(code)) return;
-    // Tools ask this way whether a topic exists yet.
-    if (code === ResponseCode.TOPIC_NOT_EXIST && (request === GetTopicStatsInfo.name || request === GetTopicConfig.name)) return;
-    // A requester says no to a check by rejecting it. The broker's handler logs the other pushes that fail with this remark.
-    if (reason?.startsWith('push reply message to ') === true) return;
+  note(refusal: Refusal): void {
+    if (isNormalWork(refusal)) return;
+    const { client, request, code, reason } = refusal;
     this.timer ??= this.clock.after(PERIOD_MS, () => this.endPeriod());
     const key = `${client} ${request} ${code}`;
     if (this.logged.has(key) || this.logged.size >= LINES_MAX) {

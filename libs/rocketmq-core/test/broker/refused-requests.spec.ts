@@ -1,11 +1,11 @@
 import { DeleteTopicInBroker, GetBrokerLiteInfo, ResponseCode } from '../../src/protocol/index.js';
-import { BrokerFixture } from './broker-fixture.js';
+import { BrokerFixture, subscriptionTo } from './broker-fixture.js';
 
 const fixture = new BrokerFixture();
 const lines: Readonly<Record<string, unknown>>[] = [];
+const log = (_: string, message: string, fields = {}) => void (message === 'a request was refused' && lines.push(fields));
 
 beforeAll(async () => {
-  const log = (_: string, message: string, fields = {}) => void (message === 'a request was refused' && lines.push(fields));
   await fixture.start({ autoCreateTopicEnable: false }, { logger: { log } });
 });
 afterAll(() => fixture.close());
@@ -31,5 +31,24 @@ describe('a refused request', () => {
     const client = fixture.client();
     await client.pull('SELF_TEST_TOPIC', 0);
     expect(lines).toEqual([]);
+  });
+
+  it('is not logged when a pull arrives before the heartbeat with its subscription, as it can after a restart', async () => {
+    const client = fixture.client();
+    const pull = () => client.pull('SELF_TEST_TOPIC', 0, { consumerGroup: 'Early', sysFlag: 0, subscription: undefined });
+    expect((await pull()).code).toBe(ResponseCode.SUBSCRIPTION_NOT_EXIST);
+    await client.subscribe('Early', subscriptionTo('Other'));
+    expect((await pull()).code).toBe(ResponseCode.SUBSCRIPTION_NOT_EXIST);
+    expect(lines).toEqual([]);
+  });
+
+  it('is logged when rejectPullConsumerEnable refuses a consumer', async () => {
+    const strict = new BrokerFixture();
+    await strict.start({ rejectPullConsumerEnable: true }, { logger: { log } });
+    await strict
+      .client()
+      .pull('SELF_TEST_TOPIC', 0)
+      .finally(() => strict.close());
+    expect(lines).toMatchObject([{ request: 'PULL_MESSAGE', code: ResponseCode.SUBSCRIPTION_NOT_EXIST }]);
   });
 });
