@@ -13,6 +13,16 @@ SIJPftZgi4GaMiJqOwK3N+ocXtwR6JuNLg9x9Sr2T5DNgNQJ7lNcZeqHiSlvGitv
 dmq9U3DGKzzscLT1Zmhzcs+L/Rs61Ot9zQS+mj9i
 -----END ENCRYPTED PRIVATE KEY-----`;
 
+/** Its password is `secret`. Decrypted with the password `wrong`, it happens to end in valid padding, as about one key in 256 does. */
+const WELL_PADDED_KEY = `-----BEGIN ENCRYPTED PRIVATE KEY-----
+MIH0MF8GCSqGSIb3DQEFDTBSMDEGCSqGSIb3DQEFDDAkBBAJBZLEFsPxgw7QjEvT
+PPAJAgIIADAMBggqhkiG9w0CCQUAMB0GCWCGSAFlAwQBKgQQv82+V0NjdDKxVeU6
+v3bPGgSBkEpSLJxz/ZVum58odPOcy1jwsL1wdmjc8dTUMsToQ2Wy2GSf4u4Zo1Mn
+Ogt/YNWkmlPvAPDKjMmPt5LAtrIsEm1nKi5oo95kQjHmAWsITUCKkkIJWHCYEyHD
+Z6EVIMAkkcS3A43XRrbP7hfItXIaELxYrg78v2NEEVLYw/rqtTcn41zpbmAlz+KX
+yv0s3SGQMg==
+-----END ENCRYPTED PRIVATE KEY-----`;
+
 describe('certificates and keys', () => {
   let authority: TestAuthority;
   let own: TestCertificate;
@@ -38,10 +48,20 @@ describe('certificates and keys', () => {
     checkEncrypted(authority.encryptWithTripleDes(own.key, 'secret')),
   );
 
+  it('name a wrong password that OpenSSL does not notice while it decrypts', () => {
+    expect(check({ ...own, key: WELL_PADDED_KEY, passphrase: 'wrong' })).toThrow('could not be decrypted with the configured password');
+  });
+
+  it('do not blame the password for a PKCS#8 key that has lost a line', () => {
+    const key = WELL_PADDED_KEY.split('\n').toSpliced(-2, 1).join('\n');
+    expect(check({ ...own, key, passphrase: 'secret' })).toThrow('the private key is not a private key in PEM format');
+  });
+
   it('say how to convert a key whose cipher OpenSSL has given up', () => {
-    expect(check({ ...own, key: RC4_KEY, passphrase: 'secret' })).toThrow(
-      'convert it with openssl pkcs8 -topk8 -provider legacy -provider default',
-    );
+    for (const key of [RC4_KEY, `${RC4_KEY}\n${authority.read(own.cert)}`])
+      expect(check({ ...own, key, passphrase: 'secret' })).toThrow(
+        'convert it with openssl pkcs8 -topk8 -provider legacy -provider default',
+      );
   });
 
   it('name the file that is wrong', () => {
@@ -88,6 +108,7 @@ describe('certificates and keys', () => {
     expect(check({ ca: new X509Certificate(pem).raw })).toThrow('Convert DER');
     expect(check({ ca: pem + pem.slice(0, 200) })).toThrow('is not a certificate in PEM format');
     expect(check({ ca: Promise.resolve(pem) as never })).toThrow('the trusted certificate must be a string or a buffer');
+    expect(check({ ...own, passphrase: null as never })).toThrow('the password of the private key must be a string');
     expect(check({ ca: '' })).toThrow('the trusted certificate is empty');
     expect(check({ ciphers: 'STRONG' })).toThrow('cipher suites and versions: no cipher match');
   });

@@ -19,8 +19,8 @@ export interface TlsMaterial {
   readonly maxVersion?: SecureVersion | undefined;
 }
 
-/** OpenSSL has these errors for a key without password and for a wrong password. */
-const WRONG_PASSWORD = new Set(['ERR_OSSL_BAD_DECRYPT', 'ERR_OSSL_CRYPTO_INTERRUPTED_OR_CANCELLED', 'ERR_MISSING_PASSPHRASE']);
+/** The errors for an encrypted key that is opened without a password. */
+const MISSING_PASSWORD = new Set(['ERR_OSSL_CRYPTO_INTERRUPTED_OR_CANCELLED', 'ERR_MISSING_PASSPHRASE']);
 /** The key is encrypted with RC4 or DES, which the instructions of older Apache releases suggest. */
 const OLD_CIPHER = 'ERR_OSSL_EVP_UNSUPPORTED';
 const CONVERT = '. Convert DER with openssl x509 -inform der, and PKCS#12 with openssl pkcs12';
@@ -63,6 +63,7 @@ function identityOf({ cert, key, passphrase }: TlsMaterial, files: FileSystem): 
   if (cert === undefined && key === undefined) return {};
   if (cert === undefined) throw refusal('a private key is configured without its certificate');
   if (key === undefined) throw refusal('a certificate is configured without its private key');
+  if (passphrase !== undefined && typeof passphrase !== 'string') throw refusal('the password of the private key must be a string');
   const certificate = readPem('certificate', cert, files);
   const privateKey = readPem('private key', key, files);
   const opened = openKey(privateKey, passphrase);
@@ -103,20 +104,37 @@ function certificateOf(what: string, { blocks, place }: Pem): X509Certificate {
 }
 
 function openKey({ blocks, place }: Pem, passphrase: string | undefined): KeyObject {
+  // The error is that of the last block which OpenSSL has tried, so a certificate in the same file would hide the cause.
+  const key = blocks.filter((block) => block.includes('PRIVATE KEY-----')).join('');
   try {
-    return createPrivateKey({ key: blocks.join(''), passphrase });
+    return createPrivateKey({ key, passphrase });
   } catch (error) {
-    throw refusal(`the private key${place} ${keyProblem((error as NodeJS.ErrnoException).code ?? messageOf(error), passphrase)}`, error);
+    throw refusal(`the private key${place} ${keyProblem(key, passphrase, error)}`, error);
   }
 }
 
-function keyProblem(code: string, passphrase: string | undefined): string {
-  if (WRONG_PASSWORD.has(code))
-    return passphrase === undefined ? 'is encrypted, but no password is configured' : 'could not be decrypted with the configured password';
-  if (code === OLD_CIPHER)
+function keyProblem(key: string, passphrase: string | undefined, error: unknown): string {
+  if (codeOf(error) === OLD_CIPHER)
     return 'is encrypted with a cipher that is no longer secure: convert it with openssl pkcs8 -topk8 -provider legacy -provider default -in old.key -out new.key';
-  return 'is not a private key in PEM format';
+  if (!asksForPassword(key)) return 'is not a private key in PEM format';
+  if (passphrase === undefined) return 'is encrypted, but no password is configured';
+  return 'could not be decrypted with the configured password: the password is wrong, or the key is damaged';
 }
+
+/**
+ * The error of the attempt with a password cannot tell this. OpenSSL notices a wrong password only by the padding, which is valid by chance for about
+ * one password in 256. It then reports the same error as for a text that is no key at all.
+ */
+function asksForPassword(key: string): boolean {
+  try {
+    createPrivateKey(key);
+    return false;
+  } catch (error) {
+    return MISSING_PASSWORD.has(codeOf(error));
+  }
+}
+
+const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code ?? '';
 
 const refusal = (message: string, cause?: unknown) => new OperationFailed('refused', message, { cause });
 
