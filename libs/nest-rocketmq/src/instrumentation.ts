@@ -1,7 +1,7 @@
 // The internals with which the testing entry observes an application. The package does not export this file.
 export { ClientInstance, InvalidInput } from 'rocketmq-core/client';
 export { parseSwitch } from 'rocketmq-core/internal/client';
-export { shardingKeyOf } from 'rocketmq-core/internal/protocol';
+export { isRetryTopic, shardingKeyOf } from 'rocketmq-core/internal/protocol';
 export { SystemClock } from 'rocketmq-core/internal/runtime';
 export { setStartPosition } from './compat/hook-order.module.js';
 export { CONNECTION_OPTION_NAMES } from './connection/checked-options.js';

@@ -33,6 +33,18 @@ describe('a test with fake timers', () => {
     await app.close();
   });
 
+  it('can rebalance after they were removed during an advance', async () => {
+    const { app, testing } = await start();
+    await testing.drain();
+    jest.useFakeTimers({ advanceTimers: true });
+    void testing.advance(60_000);
+    // The first step has been taken, and the advance is waiting for fake turns of the event loop.
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    jest.useRealTimers();
+    await expect(testing.rebalance('billing')).resolves.toBeUndefined();
+    await app.close();
+  });
+
   it.each(['before', 'after'])('works if they advance, and are installed %s startup', async (when) => {
     if (when === 'before') jest.useFakeTimers({ advanceTimers: true });
     const { app, testing, template } = await start();

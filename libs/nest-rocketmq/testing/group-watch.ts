@@ -1,7 +1,10 @@
-import type { RocketMQConnection } from '../src/index.js';
-import type { StoredMessage } from './topic-reader.js';
+import { isRetryTopic } from '../src/instrumentation.js';
+import { ADMIN_LIMITS } from './request-limits.js';
+import type { Client, StoredMessage } from './topic-reader.js';
+import type { Timeline } from './work-watch.js';
 
-type Admin = ReturnType<Awaited<ReturnType<RocketMQConnection['start']>>['admin']>;
+type Admin = ReturnType<Client['admin']>;
+type Selector = Parameters<ReturnType<Client['litePullConsumer']>['subscribe']>[1];
 type Connections = NonNullable<Awaited<ReturnType<Admin['groups']['connections']>>>;
 type Subscription = Connections['subscriptionTable'] extends ReadonlyMap<string, infer S> ? S : never;
 /** The connections of a group, by the address of each broker that has some. */
@@ -15,14 +18,23 @@ const MASTER_ID = 0;
 export class GroupWatch {
   constructor(
     private readonly admin: Admin,
+    private readonly timeline: Timeline,
     /** Reads all messages of a topic. */
     private readonly messages: (topic: string) => Promise<readonly StoredMessage[]>,
   ) {}
 
-  /** The subscribed topics of the connected members of a group, without the retry topic. */
-  async topicsOf(group: string): Promise<readonly string[]> {
-    const topics = [...subscriptionsOf(await this.members(group, await this.brokers())).keys()];
-    return topics.filter((topic) => !topic.startsWith('%RETRY%'));
+  /**
+   * The selector of a further member for each topic of a group, including the retry topic. It is that of the connected members, because the
+   * broker reports any other as a conflict. Where they disagree, it selects all messages, because only the widest selector gets queues.
+   */
+  async selectors(group: string): Promise<ReadonlyMap<string, Selector>> {
+    const subscriptions = subscriptionsOf(await this.members(group, await this.brokers()));
+    const { conflicts } = await this.forwarded(this.admin.members.ofGroup(group, ADMIN_LIMITS));
+    const selectorOf = ({ topic, expressionType, subString }: Subscription): Selector =>
+      conflicts.some((conflict) => conflict.topic === topic)
+        ? '*'
+        : { type: expressionType === 'SQL92' ? 'SQL92' : 'TAG', expression: subString };
+    return new Map([...subscriptions].map(([topic, subscription]) => [topic, selectorOf(subscription)]));
   }
 
   /** Whether the connected members of a group share single messages instead of queues. */
@@ -48,7 +60,7 @@ export class GroupWatch {
   private async waitingFor(group: string, members: Members, queues: ReadonlyMap<string, Queues>): Promise<readonly string[]> {
     const left: string[] = [];
     for (const [topic, subscription] of subscriptionsOf(members)) {
-      const isPopped = arePopping(members) && !topic.startsWith('%RETRY%');
+      const isPopped = arePopping(members) && !isRetryTopic(topic);
       const count = await (isPopped ? this.countPopped(group, topic, members) : this.count(group, subscription, queues.get(topic) ?? []));
       if (count > 0) left.push(`${group}: ${topic} (${count})`);
     }
@@ -56,19 +68,19 @@ export class GroupWatch {
   }
 
   private async queuesOf(topics: readonly string[]): Promise<ReadonlyMap<string, Queues>> {
-    return new Map(await Promise.all(topics.map(async (topic) => [topic, await this.admin.topics.stats(topic)] as const)));
+    return new Map(await Promise.all(topics.map(async (topic) => [topic, await this.admin.topics.stats(topic, ADMIN_LIMITS)] as const)));
   }
 
   private async groups(brokers: readonly string[]): Promise<ReadonlySet<string>> {
     const groups = new Set<string>();
-    for (const address of brokers) for (const group of (await this.admin.groups.configs(address)).keys()) groups.add(group);
+    for (const address of brokers) for (const group of (await this.admin.groups.configs(address, ADMIN_LIMITS)).keys()) groups.add(group);
     return groups;
   }
 
   private async members(group: string, brokers: readonly string[]): Promise<Members> {
     const found: [string, Connections][] = [];
     for (const address of brokers) {
-      const connections = await this.admin.groups.connections(group, address);
+      const connections = await this.admin.groups.connections(group, address, ADMIN_LIMITS);
       if (connections !== undefined) found.push([address, connections]);
     }
     return found;
@@ -77,7 +89,7 @@ export class GroupWatch {
   // The consumer's offset passes a message that the broker filters out only with the next message that it gets, so such messages are not counted.
   private async count(group: string, subscription: Subscription, queues: Queues): Promise<number> {
     if (totalOf(queues) === 0) return 0;
-    const known = [...(await this.admin.clients.offsets(group, subscription.topic)).values()].flat();
+    const known = [...(await this.forwarded(this.admin.clients.offsets(group, subscription.topic, ADMIN_LIMITS))).values()].flat();
     const offsetOf = ({ topic, brokerName, queueId }: StoredMessage['queue']) =>
       known.find(([one]) => one.brokerName === brokerName && one.queueId === queueId && one.topic === topic)?.[1] ?? 0;
     const lag = queues.reduce(
@@ -97,24 +109,30 @@ export class GroupWatch {
    */
   private async countPopped(group: string, topic: string, members: Members): Promise<number> {
     const { groups } = this.admin;
-    const lag = (await groups.lag(group, topic)) + (await groups.retryLag(group, topic));
+    const lag = (await groups.lag(group, topic, ADMIN_LIMITS)) + (await groups.retryLag(group, topic, ADMIN_LIMITS));
     if (lag === 0 || (await this.hasMessages(group, members))) return lag;
     for (const [address, { connectionSet }] of members)
-      if ((await groups.idleCount(group, topic, address)) < connectionSet.length) return lag;
+      if ((await groups.idleCount(group, topic, address, ADMIN_LIMITS)) < connectionSet.length) return lag;
     return (await this.hasMessages(group, members)) ? lag : 0;
   }
 
   private async hasMessages(group: string, members: Members): Promise<boolean> {
     for (const { clientId } of members.flatMap(([, { connectionSet }]) => connectionSet)) {
-      const { mqPopTable } = await this.admin.clients.runningInfo({ group, clientId });
+      const { mqPopTable } = await this.forwarded(this.admin.clients.runningInfo({ group, clientId }, ADMIN_LIMITS));
       if (mqPopTable.some(([, { waitAckCount }]) => waitAckCount > 0)) return true;
     }
     return false;
   }
 
+  /** Blocks `advance` until the response arrives, because the broker applies its own short timeout when it forwards a request to a consumer. */
+  private forwarded<T>(request: Promise<T>): Promise<T> {
+    const work = this.timeline.watch(() => 'busy');
+    return request.finally(() => work.cancel());
+  }
+
   // Not the brokers of TBW102, which exists only where topics are created automatically.
   private async brokers(): Promise<readonly string[]> {
-    const { brokerAddrTable } = await this.admin.cluster.info();
+    const { brokerAddrTable } = await this.admin.cluster.info(ADMIN_LIMITS);
     return [...brokerAddrTable.values()].flatMap(({ brokerAddrs }) => brokerAddrs.get(MASTER_ID) ?? [...brokerAddrs.values()].slice(0, 1));
   }
 }

@@ -1,6 +1,7 @@
 import type { RocketMQConnection } from '../src/index.js';
+import { ADMIN_LIMITS } from './request-limits.js';
 
-type Client = Awaited<ReturnType<RocketMQConnection['start']>>;
+export type Client = Awaited<ReturnType<RocketMQConnection['start']>>;
 type Consumer = ReturnType<Client['litePullConsumer']>;
 export type StoredMessage = Awaited<ReturnType<Consumer['poll']>>[number];
 
@@ -24,7 +25,7 @@ export class TopicReader {
   }
 
   private async refresh(): Promise<readonly StoredMessage[]> {
-    const ends = await this.client.admin().topics.stats(this.topic);
+    const ends = await this.client.admin().topics.stats(this.topic, ADMIN_LIMITS);
     const count = ends.reduce((sum, [, { minOffset, maxOffset }]) => sum + maxOffset - minOffset, 0);
     if (this.messages.length >= count) return [...this.messages];
     const consumer = await this.reading(ends.map(([queue]) => queue));
@@ -35,7 +36,7 @@ export class TopicReader {
   private async reading(queues: Parameters<Consumer['assign']>[0]): Promise<Consumer> {
     if (this.consumer !== undefined) return this.consumer;
     const group = `testing-${this.topic.replaceAll('%', '-')}`.slice(0, 120);
-    if (this.createsGroup) await this.client.admin().groups.createOrUpdate({ groupName: group });
+    if (this.createsGroup) await this.client.admin().groups.createOrUpdate({ groupName: group }, 'all', ADMIN_LIMITS);
     const consumer = this.client.litePullConsumer({
       group,
       autoCommit: false,

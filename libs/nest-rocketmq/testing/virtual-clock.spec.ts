@@ -2,6 +2,7 @@
 import { jest } from '@jest/globals';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { unlessFrozen } from './fake-timers.js';
 import { VirtualClock } from './virtual-clock.js';
 
 async function socketPair(): Promise<[Socket, Socket]> {
@@ -28,6 +29,66 @@ it('keeps its monotonic time when fake timers also replace the method of the rea
   jest.useFakeTimers();
 
   expect(clock.monotonic()).toBeGreaterThanOrEqual(beforeMs);
+});
+
+describe.each([5000, 3_600_000])('an advance of %d ms', (ms) => {
+  it('does not time out a series of requests that has begun before it', async () => {
+    const clock = new VirtualClock();
+    const [near, far] = await socketPair();
+    far.setNoDelay().pipe(far);
+    const expired: number[] = [];
+    const sendRequests = async () => {
+      for (let request = 0; request < 100; request += 1) {
+        const timeout = clock.timeline.upkeep.after(1000, () => expired.push(request), 'timeout');
+        clock.nextTurn(() => near.write('?'));
+        await once(near, 'data');
+        timeout.cancel();
+      }
+    };
+
+    await Promise.all([sendRequests(), clock.advance(ms)]);
+    near.destroy();
+    far.destroy();
+
+    expect(expired).toEqual([]);
+  });
+});
+
+it('waits only once for traffic that never pauses, and waits again after it has paused', async () => {
+  const clock = new VirtualClock();
+  let turnsLeft = 0;
+  const send = (): void => ((turnsLeft -= 1) > 0 ? clock.nextTurn(send) : undefined);
+  const waitsForTraffic = async (turns: number) => {
+    await clock.advance(0, () => {
+      if (turnsLeft <= 0) clock.nextTurn(send);
+      turnsLeft = turns;
+      return Promise.resolve();
+    });
+    return turnsLeft <= 0;
+  };
+
+  expect(await waitsForTraffic(Infinity)).toBe(false);
+  expect(await waitsForTraffic(100)).toBe(false);
+  expect(await waitsForTraffic(0)).toBe(true);
+  expect(await waitsForTraffic(100)).toBe(true);
+});
+
+it('lets fake timers that advance run for a moment after each step', async () => {
+  jest.useFakeTimers({ advanceTimers: true });
+  const clock = new VirtualClock();
+  const finish = jest.fn();
+  clock.after(1000, () => setTimeout(finish, 100));
+
+  await clock.advance(1000);
+
+  expect(finish).toHaveBeenCalledTimes(1);
+});
+
+it('spends no fake time before its first step', async () => {
+  jest.useFakeTimers();
+  const clock = new VirtualClock();
+
+  await expect(unlessFrozen(clock.advance(0))).resolves.toBeUndefined();
 });
 
 describe.each(['events', 'upkeep'] as const)('a timeout on the test clock for %s', (purpose) => {

@@ -9,7 +9,7 @@ interface Waiting {
   readonly clear: () => void;
 }
 
-// Shorter than the time that a broker holds a pull, and than every timeout of a connection under test.
+// Shorter than the time that a broker holds a pull, and than the timeout of a send under test.
 const STEP_MIN_MS = 1000;
 const STEP_MAX_MS = 10_000;
 const STEPS = 200;
@@ -21,12 +21,16 @@ const AFTERMATH_MS = 30_000;
 const SETTLE_MS = 2;
 /** Turns of the event loop that a connection, a request and its answer take. On a busy machine `SETTLE_MS` passes in one turn. */
 const SETTLE_TURNS = 8;
+/** Keeps the clock moving beside a test that sends requests without a pause. */
+const SETTLE_TURNS_MAX = 500;
 const LONGEST_TIMER_MS = 0x7fffffff;
 
 /** A clock that runs in real time and can be moved forward, so that days of delays and retries pass in a moment. */
 export class VirtualClock implements Clock {
   /** @internal */
   readonly timeline: Timeline = this.createTimeline();
+  /** Is pending while an advance waits for a pause in the traffic. @internal */
+  quiet = Promise.resolve();
   private readonly real = new RealClock();
   private readonly waiting = new Set<Waiting>();
   private readonly work = new WorkWatch();
@@ -34,6 +38,10 @@ export class VirtualClock implements Clock {
   /** The part of `advancedMs` that the upkeep of clients and servers has not seen. */
   private skippedMs = 0;
   private longAdvances = 0;
+  /** Counts the calls of `nextTurn`, which a client makes to write a request, and the timeouts, one of which begins each connection. */
+  private traffic = 0;
+  /** The traffic has outlasted `SETTLE_TURNS_MAX`, so further steps do not wait for it until it has paused. */
+  private isTrafficEndless = false;
   /** The method is kept too, because Sinon also replaces it on the real `performance`. */
   private source = { performance, now: performance.now.bind(performance), offsetMs: 0 };
 
@@ -54,6 +62,7 @@ export class VirtualClock implements Clock {
   }
 
   nextTurn(callback: () => void): void {
+    this.traffic += 1;
     // Sockets are written in the next turn, so a fake one would make every send hang.
     realTimers.setImmediate(callback);
   }
@@ -73,12 +82,16 @@ export class VirtualClock implements Clock {
     const settle = async () => {
       await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
       await settled();
-      for (let turn = 0; turn < SETTLE_TURNS; turn += 1) await new Promise(setImmediate);
+      // Fake timers that advance do so in their own turns, which gives the timers of a listener some time.
+      if (setImmediate !== realTimers.setImmediate) for (let turn = 0; turn < SETTLE_TURNS; turn += 1) await new Promise(setImmediate);
+      await (this.quiet = this.untilQuiet());
     };
     if (ms > LEAD_MS) {
       this.longAdvances += 1;
       return this.visitEvents(ms, settle).finally(() => (this.longAdvances -= 1));
     }
+    await settled();
+    await (this.quiet = this.untilQuiet());
     for (let leftMs = ms; leftMs > 0; leftMs -= STEP_MIN_MS) {
       this.step(Math.min(STEP_MIN_MS, leftMs));
       await settle();
@@ -104,6 +117,19 @@ export class VirtualClock implements Clock {
     }
   }
 
+  /** Many timeouts are shorter than a step, such as those for connecting and for unlocking a queue, so a step must not overtake a response. */
+  private async untilQuiet(): Promise<void> {
+    const turnsMax = this.isTrafficEndless ? SETTLE_TURNS : SETTLE_TURNS_MAX;
+    let quietTurns = 0;
+    for (let turn = 0; turn < turnsMax && quietTurns < SETTLE_TURNS; turn += 1) {
+      const { traffic } = this;
+      // A faked turn takes about 20 ms, and never ends if the test removes its fake timers.
+      await new Promise(realTimers.setImmediate);
+      quietTurns = this.traffic === traffic ? quietTurns + 1 : 0;
+    }
+    this.isTrafficEndless = quietTurns < SETTLE_TURNS;
+  }
+
   private untilNextEvent(): number {
     let dueMs = Infinity;
     for (const timer of this.waiting) if (timer.kind === 'event') dueMs = Math.min(dueMs, timer.dueMs);
@@ -124,6 +150,7 @@ export class VirtualClock implements Clock {
   }
 
   private set(kind: Waiting['kind'], delayMs: number, callback: () => void, timerKind?: 'timeout'): Timer {
+    if (timerKind === 'timeout') this.traffic += 1;
     const fire = () => {
       entry.clear();
       if (this.waiting.delete(entry)) callback();

@@ -112,6 +112,23 @@ describe('a long advance of the test clock', () => {
     },
   );
 
+  it.each<[string, Listener, (testing: RocketMQTesting) => Promise<unknown>]>([
+    ['published', {}, (testing) => testing.published('reminders')],
+    ['drain', {}, (testing) => testing.drain()],
+    ['createTopic', {}, (testing) => testing.createTopic('receipts')],
+    ['rebalance', {}, (testing) => testing.rebalance('mail')],
+    ['rebalance', { orderly: true }, (testing) => testing.rebalance('mail')],
+  ])('does not time out a call of %s that runs beside it, with a listener that has %j', async (_name, listener, call) => {
+    const { testing, template, problems } = await start({}, listener);
+    await template.send('reminders', 'now', { shardingKey: 'k' });
+    const endMs = testing.now() + 365 * DAY_MS;
+    const advance = testing.advance(365 * DAY_MS);
+    cleanups.push(() => advance);
+    while (testing.now() < endMs) await call(testing);
+    await advance;
+    expect(problems).toEqual([]);
+  });
+
   it.each<Listener>([{ orderly: true }, ...ifLong<Listener>({}, { loadBalancing: 'message' })])(
     'keeps to the rate limit of a listener with %j',
     async (listener) => {
