@@ -313,7 +313,8 @@ export const prisma: OpenLibrary = async (dialect, url) => {
   return typed({
     // The adapter knows the default size of the pool only from Prisma 7 on.
     adapter: prismaAdapter(client, { dialect, ...(usesOldest && { poolSize: 10 }) }),
-    loaded: ['@prisma/client', client._clientVersion],
+    // The client and its runtime are written by the generator, whose version can be ahead of that of @prisma/client.
+    loaded: ['prisma', client._clientVersion],
     write: (tx, text) => tx.$executeRawUnsafe(text),
     read: () => client.$queryRawUnsafe(READ),
     ordinary: {

@@ -24,7 +24,7 @@ export interface PrismaClient extends PrismaQueries {
 }
 
 export async function prismaClient(dialect: DatabaseDialect, url: string): Promise<PrismaClient> {
-  const load = nodeRequire(await manifestFor('@prisma/client'));
+  const load = nodeRequire(await manifestFor('prisma'));
   const create = (path: string, name: string, ...args: unknown[]): unknown =>
     Reflect.construct(Reflect.get(load(path) as object, name) as ObjectConstructor, args);
   const adapter =
