@@ -82,10 +82,18 @@ export class Terminal {
   }
 }
 
+/** The system may offer a port again as long as no program listens on it. */
+const givenPorts = [];
+/** A broker also listens two ports below its own, and one above. */
+const NEIGHBOURS = 2;
+
+/** Never returns a port twice, or a neighbour of one that it has returned. */
 export async function freePort() {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address();
   await once(server.close(), 'close');
+  if (givenPorts.some((given) => Math.abs(given - port) <= NEIGHBOURS)) return freePort();
+  givenPorts.push(port);
   return port;
 }
