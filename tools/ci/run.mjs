@@ -41,6 +41,14 @@ export function testCountsOf({ code, output }) {
   return { passed: sumOf('passed'), failed: code !== 0 && failed === 0 ? 1 : failed };
 }
 
+const FAILURE_LINES_MAX = 30;
+
+/** The start of each failure that Jest has reported, and the commands that repeat them. Hosts of CI often keep only the end of a long output. */
+export function failuresOf({ output }) {
+  const reports = output.match(/^ {2}● (?!Console$).*(\n( {4}.*)?$)*|^To repeat: .*/gm) ?? [];
+  return reports.map((report) => report.trim().split(/\n+/).slice(0, FAILURE_LINES_MAX).join('\n'));
+}
+
 /** Runs a command in a POSIX shell, and adds `cpuSeconds` to its result. That is the time of all the processes whose end was awaited. */
 export async function runTimed(command, timesFile, onText) {
   writeFileSync(timesFile, '');
