@@ -25,6 +25,12 @@ export async function eventually<T>(...args: [holds: () => boolean | Promise<boo
   await repeat(String(holds), async () => holds(), Boolean, { pauseMs: CONDITION_PAUSE_MS });
 }
 
+/** Separates two store times. The time of a test stands still while the disk works, so any number of requests can fall into one millisecond. */
+export async function nextMillisecond(): Promise<void> {
+  const startMs = Date.now();
+  await eventually(() => Date.now() > startMs);
+}
+
 async function repeat<T>(
   what: string,
   ask: () => Promise<T>,

@@ -1,4 +1,4 @@
-export { eventually } from './eventually.js';
+export { eventually, nextMillisecond } from './eventually.js';
 export { FakeClock } from './fake-clock.js';
 export { freeListenPort } from './free-ports.js';
 export { HttpEndpoint } from './http-endpoint.js';

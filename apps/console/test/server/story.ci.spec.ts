@@ -1,5 +1,6 @@
 import { jest } from '@jest/globals';
 import { type AdminClient, ClientInstance, type ClientOptions } from 'rocketmq-core/client';
+import { nextMillisecond } from 'rocketmq-core/internal/testing';
 import { Traffic } from '../browser/traffic.js';
 import { jsonRows, runLine } from '../cli/terminal.js';
 import { ApiClient } from './api-client.js';
@@ -153,6 +154,7 @@ describe('the story of a message', () => {
   it('keeps its index across a restart, but no longer relies on it alone', async () => {
     const order = await sendOne(traffic, 'orders', 'restarted');
     await sendOne(traffic, 'mails', 'kept', causedBy(order));
+    await nextMillisecond();
     await fixture.cluster.stopBroker();
     await fixture.cluster.startBroker({ brokerName: 'broker-a', ...config });
     const { items, completeSince } = await traffic.admin.messages.byRoot('mails', order);

@@ -1,7 +1,7 @@
 import { jest } from '@jest/globals';
 import { Socket } from 'node:net';
 import { ClientInstance, type ClientOptions, type OutgoingMessage, type PushConsumerOptions } from 'rocketmq-core/client';
-import { eventually } from 'rocketmq-core/internal/testing';
+import { eventually, nextMillisecond } from 'rocketmq-core/internal/testing';
 import type { Story } from '../../src/api/index.js';
 import { readStory } from '../../src/server/routes/story.js';
 import type { Traffic } from '../browser/traffic.js';
@@ -22,12 +22,14 @@ export async function sendOne(traffic: Traffic, topic: string, key: string, fiel
   return (await traffic.send(topic, [key], fields))[0]!;
 }
 
+/** Sends messages that are all older than the next one that the test sends. */
 export async function sendMany({ client }: Traffic, topic: string, count: number, fields?: Partial<OutgoingMessage>): Promise<void> {
   const producer = client.producer({ group: 'bulk', sendMsgTimeoutMs: 30_000 });
   await producer.start();
   for (let sent = 0; sent < count; sent += 50)
     await producer.sendBatch(Array.from({ length: 50 }, () => ({ topic, body: 'x'.repeat(200), ...fields })));
   await producer.shutdown();
+  await nextMillisecond();
 }
 
 async function costOf(connection: ClientOptions, idOrKey: string) {

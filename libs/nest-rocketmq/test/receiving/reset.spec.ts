@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { Injectable } from '@nestjs/common';
 import { Payload } from '@nestjs/microservices';
 import { Broker } from 'rocketmq-core/broker';
-import { MemoryFileSystem } from 'rocketmq-core/internal/testing';
+import { MemoryFileSystem, nextMillisecond } from 'rocketmq-core/internal/testing';
 import { rawCodec, RocketMQConnection, RocketMQListener, RocketMQListenerRegistry } from '../../src/index.js';
 import { Arrivals, Cluster } from '../kit/listening.js';
 
@@ -18,7 +18,7 @@ describe('the position of a group', () => {
     await cluster.send('history', ['old']);
     const old = new Date();
     // Messages are found by the millisecond in which they were stored.
-    while (Date.now() <= old.getTime()) await new Promise((resolve) => setImmediate(resolve));
+    await nextMillisecond();
     await cluster.send('history', ['new']);
     const between = new Date(old.getTime() + 1);
 

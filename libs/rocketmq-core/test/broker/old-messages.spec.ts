@@ -1,3 +1,4 @@
+import { nextMillisecond } from '../../testing/eventually.js';
 import { SlowReadFileSystem } from '../../testing/slow-read-file-system.js';
 import {
   ConsumerSendMsgBack,
@@ -71,6 +72,7 @@ beforeAll(async () => {
   old = decodeRecords((await client.pull('Old', 0)).body ?? Buffer.alloc(0));
   await client.subscribe('G', subscriptionTo('Old'));
   await client.call(UpdateConsumerOffset, { ...position, consumerGroup: 'G', commitOffset: COMMITTED });
+  await nextMillisecond();
   await fixture.stop();
   const sizes = usedSizes();
   await fixture.start({}, { files });

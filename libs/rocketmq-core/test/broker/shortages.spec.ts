@@ -1,6 +1,6 @@
 import { ResponseCode, UpdateBrokerConfig } from '../../src/protocol/index.js';
 import { NodeFileSystem, SystemClock, type FileHandle, type Timer } from '../../src/runtime/index.js';
-import { eventually } from '../../testing/index.js';
+import { eventually, nextMillisecond } from '../../testing/index.js';
 import { makeStore, messageDraft } from '../../testing/store-fixtures.js';
 import { BrokerFixture } from './broker-fixture.js';
 
@@ -46,6 +46,7 @@ it.each(['a restart', 'a live change'])(
     const client = fixture.client();
     await fixture.start(config);
     for (let i = 0; i < 3; i += 1) await client.send('T', 'x'.repeat(40_000));
+    await nextMillisecond();
     await fixture.stop();
     const files = new NodeFileSystem();
     const isFull = () => files.existsSync(`${fixture.root}/commitlog/${'0'.repeat(20)}`);

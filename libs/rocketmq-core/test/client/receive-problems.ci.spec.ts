@@ -9,7 +9,7 @@ import {
 import { encodeLockBatchRequestBody, LockBatchMq } from '../../src/protocol/index.js';
 import { RemotingClient } from '../../src/remoting/index.js';
 import { silentLogger, SystemClock } from '../../src/runtime/index.js';
-import { eventually } from '../../testing/index.js';
+import { eventually, nextMillisecond } from '../../testing/index.js';
 import { Cluster, Inbox } from './cluster.js';
 
 const keysOf = (accessKey: string) => ({ accessKey, secretKey: `secret-of-${accessKey}` });
@@ -181,8 +181,7 @@ describe('a client whose user has few permissions', () => {
   it('starts at a time without Get on the topic', async () => {
     const shop = await startWithUser(allow('Topic:orders', 'Group:billing'));
     await send('orders', 'old 1', 'old 2', 'old 3');
-    const lastMs = Date.now();
-    await eventually(() => Date.now() > lastMs);
+    await nextMillisecond();
     const consumeTimestamp = Date.now();
     await send('orders', 'new 1', 'new 2');
     const { inbox } = await listen(shop, 'billing', ['orders'], {
