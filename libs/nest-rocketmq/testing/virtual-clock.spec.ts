@@ -54,23 +54,24 @@ describe.each([5000, 3_600_000])('an advance of %d ms', (ms) => {
   });
 });
 
-it('waits only once for traffic that never pauses, and waits again after it has paused', async () => {
+it('waits only once for traffic that never pauses, and waits again after a pause or in the next advance', async () => {
   const clock = new VirtualClock();
   let turnsLeft = 0;
   const send = (): void => ((turnsLeft -= 1) > 0 ? clock.nextTurn(send) : undefined);
-  const waitsForTraffic = async (turns: number) => {
-    await clock.advance(0, () => {
+  /** Takes one step after traffic of each length, and returns whether that traffic had ended before the step. */
+  const waitsForTraffic = async (...lengths: number[]) => {
+    const waited: boolean[] = [];
+    for (const step of lengths.keys()) clock.after(1000 * step + 999, () => waited.push(turnsLeft <= 0));
+    await clock.advance(1000 * lengths.length, () => {
       if (turnsLeft <= 0) clock.nextTurn(send);
-      turnsLeft = turns;
+      turnsLeft = lengths.shift() ?? turnsLeft;
       return Promise.resolve();
     });
-    return turnsLeft <= 0;
+    return waited;
   };
 
-  expect(await waitsForTraffic(Infinity)).toBe(false);
-  expect(await waitsForTraffic(100)).toBe(false);
-  expect(await waitsForTraffic(0)).toBe(true);
-  expect(await waitsForTraffic(100)).toBe(true);
+  expect(await waitsForTraffic(Infinity, 100, 0, 100, Infinity)).toEqual([false, false, true, true, false]);
+  expect(await waitsForTraffic(100)).toEqual([true]);
 });
 
 it('lets fake timers that advance run for a moment after each step', async () => {

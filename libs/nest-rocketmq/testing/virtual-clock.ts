@@ -40,7 +40,7 @@ export class VirtualClock implements Clock {
   private longAdvances = 0;
   /** Counts the calls of `nextTurn`, which a client makes to write a request, and the timeouts, one of which begins each connection. */
   private traffic = 0;
-  /** The traffic has outlasted `SETTLE_TURNS_MAX`, so further steps do not wait for it until it has paused. */
+  /** The traffic has outlasted `SETTLE_TURNS_MAX`, so the further steps of this advance do not wait for it until it has paused. */
   private isTrafficEndless = false;
   /** The method is kept too, because Sinon also replaces it on the real `performance`. */
   private source = { performance, now: performance.now.bind(performance), offsetMs: 0 };
@@ -79,6 +79,7 @@ export class VirtualClock implements Clock {
    * @param settled resolves when the servers have finished what takes real time, so that a slow disk causes no timeout on this clock
    */
   async advance(ms: number, settled: () => Promise<void> = () => Promise.resolve()): Promise<void> {
+    this.isTrafficEndless = false;
     const settle = async () => {
       await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
       await settled();
