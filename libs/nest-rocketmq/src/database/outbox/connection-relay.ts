@@ -11,19 +11,24 @@ export function expectRelay(connection: RocketMQConnection, option?: unknown): v
   if (parseSwitch(option) !== false) connection.stores.hasRelay = true;
 }
 
+interface AddedRelayOptions extends RelayOptions, Pick<RelayParts, 'beforeStop' | 'timers'> {
+  /** Counts the messages for which `drain` in a test waits. The default is the backlog of the connection's stores. */
+  readonly waiting?: () => Promise<number>;
+}
+
 /** Adds a relay that sends through the connection, and starts and stops with it. */
 export function addRelay(
   connection: RocketMQConnection,
   destinations: Destinations,
   store: RelayParts['store'] | BatchStore,
-  options: (RelayOptions & Pick<RelayParts, 'beforeStop' | 'timers'>) | false = {},
-): void {
-  if (options === false) return;
-  const progress = { sent: 0, waiting: async () => (await connection.stores.backlog())?.waiting ?? 0, isFiring: () => relay.isFiring };
+  options: AddedRelayOptions | false = {},
+): OutboxRelay | undefined {
+  if (options === false) return undefined;
+  const { beforeStop, timers, waiting = async () => (await connection.stores.backlog())?.waiting ?? 0 } = options;
+  const progress = { sent: 0, waiting, isFiring: () => relay.isFiring };
   const transport = new ConnectionTransport(connection, progress);
   const send: RelayParts['send'] = (message, shardingKey, messageId) =>
     transport.send({ message, shardingKey, messageId, isJoined: false });
-  const { beforeStop, timers } = options;
   const logger = clientLogger(OutboxRelay.name, connection.log);
   const { destinations: names, orderedNamespace } = destinations.scope;
   const relay: OutboxRelay = new OutboxRelay({
@@ -41,4 +46,5 @@ export function addRelay(
   connection.stores.addTask(relay);
   const unwatch = connection.options.watchRelay?.(progress);
   if (unwatch !== undefined) connection.stores.addTask({ start: () => undefined, stop: () => Promise.resolve(unwatch()) });
+  return relay;
 }

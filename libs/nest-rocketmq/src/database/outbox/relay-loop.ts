@@ -157,7 +157,8 @@ export class OutboxRelay {
     }
   }
 
-  private wake(): void {
+  /** @internal */
+  wake(): void {
     this.hasNews = true;
     this.loop.kick();
   }

@@ -12,6 +12,9 @@ export function memoryBackend(client: unknown, connection: RocketMQConnection, m
   const outbox = new RocketMQOutbox(connection, database, (transaction, write) => database.keepOpen(transaction, write));
   expectRelay(connection);
   const { timers } = database;
-  addRelay(connection, timers.destinations, database, { timers: timers.due });
+  const waiting = () => Promise.resolve(database.earlyCount);
+  const relay = addRelay(connection, timers.destinations, database, { timers: timers.due, waiting });
+  // A commit waits only for a relay that has its lease, and the first commit of a test can come before the relay's first timer.
+  connection.stores.addTask({ start: () => relay?.wake(), stop: () => Promise.resolve() });
   return { transactions: database, keys: database, outbox, decisions: database, timers };
 }

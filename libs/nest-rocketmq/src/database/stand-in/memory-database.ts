@@ -28,6 +28,8 @@ interface Row {
 /** Stands in for the tables in tests. Its transactions cover the keys, the outbox, the timers and the transaction log, but no data of the application. */
 export class MemoryDatabase extends BufferedUnitOfWork<Level> implements UnitOfWork, IdempotencyStore, OutboxStore<unknown>, DecisionLog {
   readonly timers: TimerParts;
+  /** The messages that were stored before the relay had started, and that it has not tried to send yet. */
+  earlyCount = 0;
   private readonly keys: MemoryIdempotencyStore;
   private readonly rows = new Map<string, Row>();
   private readonly decisions = new Map<string, Promise<LoggedResult>>();
@@ -215,13 +217,19 @@ export class MemoryDatabase extends BufferedUnitOfWork<Level> implements UnitOfW
     }
   }
 
-  /** Waits for the relay, so that `drain` in a test finds the messages at the broker. */
+  /** Waits for the relay, so that `drain` in a test finds the messages at the broker. A start hook must not wait, because the relay starts after it. */
   private async store(messages: readonly OutboxMessage[]): Promise<void> {
+    if (messages.length === 0) return;
     const tries = messages.map((message) => new Promise<void>((tried) => this.rows.set(message.id, { message, tried, dueMs: 0 })));
     const due = new Set(this.due());
-    if (this.wakeRelay === undefined || tries.length === 0) return;
-    this.wakeRelay();
-    await Promise.all(tries.filter((_, at) => due.has(messages[at] as OutboxMessage)));
+    const allTried = Promise.all(tries.filter((_, at) => due.has(messages[at] as OutboxMessage)));
+    if (this.wakeRelay === undefined) {
+      this.earlyCount += tries.length;
+      void allTried.then(() => (this.earlyCount -= tries.length));
+    } else {
+      this.wakeRelay();
+      await allTried;
+    }
   }
 
   private due(): OutboxMessage[] {
