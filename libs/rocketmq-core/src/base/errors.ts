@@ -85,6 +85,9 @@ export function messageOf(error: unknown): string {
   return error.errors.map(messageOf).join(', ');
 }
 
+/** The code of an error of Node or of the system, such as `ENOENT`. */
+export const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
+
 /** Hides the passwords in a text. The error of a database driver can quote its whole connection string. */
 export const withoutPasswords = (text: string): string =>
   text.replace(/:\/\/[^\s/]*@/g, '://***@').replace(/(password|pwd)=[^\s&;]+/gi, '$1=***');

@@ -19,6 +19,7 @@ export {
 export type { NoInfer } from './no-infer.js';
 export { crc32 } from './crc32.js';
 export {
+  codeOf,
   Corruption,
   isCorruption,
   isOperationFailed,

@@ -1,6 +1,6 @@
 import { constants, createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContextOptions, type SecureVersion } from 'node:tls';
-import { messageOf, OperationFailed } from '../../base/index.js';
+import { codeOf, messageOf, OperationFailed } from '../../base/index.js';
 import type { FileSystem } from '../../runtime/index.js';
 import { pemBlocks } from './pem.js';
 import { asTrustAnchor } from './trust-anchors.js';
@@ -20,7 +20,7 @@ export interface TlsMaterial {
 }
 
 /** The errors for an encrypted key that is opened without a password. */
-const MISSING_PASSWORD = new Set(['ERR_OSSL_CRYPTO_INTERRUPTED_OR_CANCELLED', 'ERR_MISSING_PASSPHRASE']);
+const MISSING_PASSWORD: ReadonlySet<unknown> = new Set(['ERR_OSSL_CRYPTO_INTERRUPTED_OR_CANCELLED', 'ERR_MISSING_PASSPHRASE']);
 /** The key is encrypted with RC4 or DES, which the instructions of older Apache releases suggest. */
 const OLD_CIPHER = 'ERR_OSSL_EVP_UNSUPPORTED';
 const CONVERT = '. Convert DER with openssl x509 -inform der, and PKCS#12 with openssl pkcs12';
@@ -133,8 +133,6 @@ function asksForPassword(key: string): boolean {
     return MISSING_PASSWORD.has(codeOf(error));
   }
 }
-
-const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code ?? '';
 
 const refusal = (message: string, cause?: unknown) => new OperationFailed('refused', message, { cause });
 
