@@ -12,7 +12,8 @@ export function memoryBackend(client: unknown, connection: RocketMQConnection, m
   const outbox = new RocketMQOutbox(connection, database, (transaction, write) => database.keepOpen(transaction, write));
   expectRelay(connection);
   const { timers } = database;
-  const waiting = () => Promise.resolve(database.earlyCount);
+  // Nothing sends the messages of an application that has not been started.
+  const waiting = () => Promise.resolve(connection.stores.hasStarted ? database.earlyCount : 0);
   const relay = addRelay(connection, timers.destinations, database, { timers: timers.due, waiting });
   // A commit waits only for a relay that has its lease, and the first commit of a test can come before the relay's first timer.
   connection.stores.addTask({ start: () => relay?.wake(), stop: () => Promise.resolve() });
