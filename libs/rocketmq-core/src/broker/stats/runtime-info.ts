@@ -5,7 +5,7 @@ import type { BrokerRates, RateWindow } from './sample-loop.js';
 import type { StatsTable } from './stats-table.js';
 
 /** The version of the broker in clusterList and brokerStatus of mqadmin. */
-const VERSION_DESC = 'rocketmq-core-0.13.0';
+const VERSION_DESC = 'rocketmq-core-0.14.0';
 
 export interface RuntimeInfoSource {
   /** Delay levels and timer; clusterList requires the keys of the timer. */
