@@ -114,18 +114,14 @@ const until = (holds: () => boolean | Promise<boolean>) => eventually(String(hol
 const send = async (more: Partial<OutgoingMessage> = {}) => (await connection.producer()).send({ topic: name, body: 'order', ...more });
 const subscription = () => ({ group: name, subscriptions: new Map([[name, '*']]), consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET' }) as const;
 
-async function relay({ rows = 1, key = '', attributes = {}, through = connection, isCustomStore = false, customSend = '' } = {}) {
+async function relay({ rows = 1, key = '', attributes = {}, through = connection, isCustomStore = false } = {}) {
   const { clock } = through;
   const table = new SimulatedTable(clock as FakeClock);
   for (let row = 0; row < rows; row += 1)
     table.insert({ id: randomUUID(), topic: name, body: Buffer.from('order'), orderingKey: key || undefined, attributes })();
   const running = new OutboxRelay({
     store: table.store(isCustomStore),
-    send: async (message, _, messageId) => {
-      const producer = await through.producer();
-      return customSend === 'sendBatch' ? producer.sendBatch([message]) : producer.send(message, { messageId });
-    },
-    transport: customSend ? undefined : new ConnectionTransport(through, { sent: 0 }),
+    transport: new ConnectionTransport(through, { sent: 0 }),
     options: { backoffMaxMs: 1000 },
     logger: { log: () => undefined },
     clock,
@@ -245,7 +241,6 @@ const places: Record<string, Place> = {
     relay({ attributes: { deliverAt: Date.now() + HOUR_MS }, isCustomStore: true }),
   ),
   'a relay whose interceptor catches errors': ofClient(to('*'), () => relay({ through: connect([swallow]) })),
-  'a relay with a custom send': ofClient(to('*'), () => relay({ customSend: 'send' })),
   'a retry with an exact delay': ofClient(
     ({ topic }) => [TIMER_TOPIC, SCHEDULE_TOPIC].includes(topic),
     () => consume({ retry: true, delayMs: HOUR_MS + 1 }),
@@ -288,20 +283,6 @@ describe.each(Object.entries(places))('%s', (_, { isClient, isCopy, run }) => {
 });
 
 describe('custom code in a relay', () => {
-  it.each(RESULTS)('keeps the row until sendBatch is confirmed, if the first attempt gets %s', async (result) => {
-    let writes = 0;
-    resultOf = ({ topic }) => (topic === name && (writes += 1) === 1 ? result : 'ok');
-    await relay({ customSend: 'sendBatch' });
-    expect(writes).toBe(RESULTS.indexOf(result) < 2 ? 1 : 2);
-  });
-
-  it('keeps the row if sendBatch reports a failure after its own attempts', async () => {
-    let writes = 0;
-    resultOf = ({ topic }) => (topic === name && (writes += 1) <= 6 ? UNEXPECTED : 'ok');
-    await relay({ customSend: 'sendBatch' });
-    expect(writes).toBe(7);
-  });
-
   type Send = () => Promise<unknown>;
   it.each<[string, 'own' | 'copy', number, (own: Send, copy: Send) => Promise<unknown>]>([
     ['ignores the failure of a later copy', 'copy', 1, (own, copy) => own().finally(() => copy().catch(String))],

@@ -102,7 +102,7 @@ describe('input that the compiler does not see', () => {
       registry.register({ id, group: id, topic: 'orders', handler: () => undefined, ...options });
     const relay = {
       store: { lease: () => Promise.resolve(undefined) },
-      send: () => Promise.resolve(),
+      transport: { send: () => Promise.resolve() },
       clock: connection.clock,
       logger: console,
     };

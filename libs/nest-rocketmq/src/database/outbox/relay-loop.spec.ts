@@ -1,9 +1,10 @@
-import { InvalidInput, type OutgoingMessage } from 'rocketmq-core/client';
+import { InvalidInput } from 'rocketmq-core/client';
 import { FakeClock } from 'rocketmq-core/internal/testing';
 import type { OutboxFailure, OutboxLease, OutboxMessage } from './outbox-store.js';
 import { OutboxRelay, type RelayOptions } from './relay-loop.js';
 import { OutboxEvents } from './outbox-events.js';
 import type { BatchStore } from './relay-store.js';
+import type { RelayedMessage } from './row-sender.js';
 
 interface Row extends OutboxMessage {
   dueMs: number;
@@ -99,7 +100,7 @@ describe('OutboxRelay', () => {
   });
 
   function relay(options: RelayOptions = {}, table?: BatchStore): OutboxRelay {
-    const send = ({ body, properties, tags }: OutgoingMessage, key: string | undefined) => {
+    const send = ({ message: { body, properties, tags }, shardingKey: key }: RelayedMessage) => {
       const id = String(body);
       const error = failing.get(id);
       if (error !== undefined) return Promise.reject(error);
@@ -107,7 +108,7 @@ describe('OutboxRelay', () => {
       sent.push(`${id}${key ?? ''}`);
       return Promise.resolve();
     };
-    const made = new OutboxRelay({ store: table ?? store, clock, logger: { log: () => undefined }, send, options });
+    const made = new OutboxRelay({ store: table ?? store, clock, logger: { log: () => undefined }, transport: { send }, options });
     relays.push(made);
     made.start();
     return made;
@@ -175,16 +176,18 @@ describe('OutboxRelay', () => {
     const first = relay();
     await clock.advance(0);
     const second = relay();
+    store.add('1');
     await clock.advance(0);
-    expect([first.active, second.active]).toEqual([true, false]);
+    expect(sent).toEqual([]);
     store.lose();
     await second.stop();
     await clock.advance(1000);
-    expect(first.active).toBe(true);
+    expect(sent).toEqual(['1']);
     await first.stop();
-    const third = relay();
+    store.add('2');
+    relay();
     await clock.advance(1000);
-    expect(third.active).toBe(true);
+    expect(sent).toEqual(['1', '2']);
   });
 
   describe('between two polls', () => {

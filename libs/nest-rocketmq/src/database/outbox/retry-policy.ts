@@ -39,7 +39,7 @@ function holdTime(leftMs: number): number {
 /** Decides whether and when a message is sent again. */
 export class RetryPolicy {
   private readonly failures = new Map<string, number>();
-  /** The attempts that this relay has postponed. They are recorded only in tests, because not every store can report them. */
+  /** The times of the next attempts, which not every store can report. Only a clock that can skip ahead asks for them. */
   private times: number[] = [];
 
   constructor(

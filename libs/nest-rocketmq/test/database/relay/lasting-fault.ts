@@ -1,7 +1,7 @@
 // Two relays and two brokers in simulated time. One part stays broken while messages are added, and is repaired only at the end.
 import { SendFailed } from 'rocketmq-core/client';
 import { FakeClock, SeededRandom } from 'rocketmq-core/internal/testing';
-import { OutboxRelay, type RelayParts } from '../../../src/database/outbox/relay-loop.js';
+import { OutboxRelay } from '../../../src/database/outbox/relay-loop.js';
 import type { BatchStore } from '../../../src/database/outbox/relay-store.js';
 import type { RelayedMessage, RelayTransport } from '../../../src/database/outbox/row-sender.js';
 import { SimulatedTable } from './simulated-table.js';
@@ -116,11 +116,10 @@ export class LastingFault {
         return key === undefined ? ['a', 'b'] : [brokerOf(key), 'a', 'b'];
       },
     };
-    const send: RelayParts['send'] = (message, shardingKey) => this.request([{ message, shardingKey }]);
     const logger = { log: (level: string) => void (this.counts.warnings += level === 'warn' ? 1 : 0) };
     const store = this.table.store(isCustom);
     const options = { batchSize: 30 + this.random.below(170) };
-    const relay = new OutboxRelay({ store, send, transport, logger, clock: this.clock, options });
+    const relay = new OutboxRelay({ store, transport, logger, clock: this.clock, options });
     relay.start();
     return { relay, store };
   }

@@ -8,11 +8,11 @@ function relayOf(beforeSend: (name: string) => void) {
   const [clock, sent] = [new FakeClock(), [] as string[]];
   const table = new SimulatedTable(clock);
   const store = table.store(false);
-  const send = async ({ body }: { body: unknown }) => {
+  const send = async ({ message: { body } }: { message: { body: unknown } }) => {
     await Promise.resolve(String(body)).then(beforeSend);
     sent.push(String(body));
   };
-  const relay = new OutboxRelay({ store, send, clock, logger: { log: () => undefined }, options: { batchSize: 2 } });
+  const relay = new OutboxRelay({ store, transport: { send }, clock, logger: { log: () => undefined }, options: { batchSize: 2 } });
   const insert = (id: string) => table.insert({ id, topic: 'orders', orderingKey: id[0], body: Buffer.from(id), attributes: {} });
   return { clock, table, sent, store, relay, insert };
 }

@@ -12,7 +12,7 @@ describe('the relay beside many rows that wait for a retry', () => {
     const store = table.store(false);
     let sent = 0;
     const send = () => Promise.resolve(void (sent += 1));
-    const relay = new OutboxRelay({ store, send, clock, logger: { log: () => undefined }, options: {} });
+    const relay = new OutboxRelay({ store, transport: { send }, clock, logger: { log: () => undefined }, options: {} });
     const commit = (id: string, dueMs?: number) =>
       table.insert({ id, topic: 'orders', orderingKey: id, body: Buffer.from(id), attributes: {} }, dueMs)();
     for (let at = 0; at < WAITING; at += 1) commit(`waiting-${at}`, 3_600_000);
