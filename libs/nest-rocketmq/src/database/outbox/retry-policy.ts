@@ -4,12 +4,12 @@ import type { OutboxFailure, OutboxMessage } from './outbox-store.js';
 
 /** Beyond this many failed messages, their pauses begin again at `backoffMs`. */
 const FAILURES_MAX = 100_000;
-const HOLD_MAX_MS = 30 * 86_400_000;
+const PARKED_MAX_MS = 30 * 86_400_000;
 /** The response code of a broker for a message that it will never store, such as one that is too large. */
 const MESSAGE_ILLEGAL = 13;
 
 /**
- * What happens to a message whose send has failed. With `retry` it holds back its key. A message that is `early` for the broker's timer, or that has
+ * What happens to a message whose send has failed. With `retry` it blocks its key. A message that is `early` for the broker's timer, or that has
  * failed and is `delayed` anyway, leaves the order of its key.
  */
 export type Verdict = OutboxFailure & { readonly cause: unknown } & (
@@ -30,10 +30,10 @@ const isRefusedForGood = (error: unknown) =>
  * Clients do not know the longest delay of a broker. Offering the message whenever a power of two in seconds remains finds it in a few attempts. These
  * times depend only on the delivery time, so messages that are due one after the other are offered in that order.
  */
-function holdTime(leftMs: number): number {
+function parkingTime(leftMs: number): number {
   if (leftMs <= 0) return 1000;
   const remainsMs = leftMs <= 1000 ? 0 : 1000 * 2 ** (Math.ceil(Math.log2(leftMs / 1000)) - 1);
-  return Math.min(leftMs - remainsMs, HOLD_MAX_MS);
+  return Math.min(leftMs - remainsMs, PARKED_MAX_MS);
 }
 
 /** Decides whether and when a message is sent again. */
@@ -59,7 +59,7 @@ export class RetryPolicy {
   judge({ id, topic, orderingKey, attributes }: OutboxMessage, cause: unknown): Verdict {
     const error = messageOf(cause);
     const leftMs = (attributes.deliverAt ?? 0) - this.clock.now();
-    if (isDelayRefused(cause)) return { kind: 'early', id, error, cause, retryInMs: this.plan(holdTime(leftMs)) };
+    if (isDelayRefused(cause)) return { kind: 'early', id, error, cause, retryInMs: this.plan(parkingTime(leftMs)) };
     if (isRefusedForGood(cause)) {
       const text = 'an outbox message was permanently rejected; it stays in the table until it is retried or discarded';
       this.logger.log('error', text, { id, topic, key: orderingKey, error });

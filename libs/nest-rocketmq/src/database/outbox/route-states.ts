@@ -142,12 +142,12 @@ export class RouteStates {
     this.parts.logger.log('info', 'a destination of the outbox accepts messages again', { topic, broker });
   }
 
-  /** Held rows do not block their key, but they should still leave in order. */
+  /** Parked rows do not block their key, but they should still leave in order. */
   private replaces(entry: OutboxEntry, probe: OutboxEntry): boolean {
     const { retries } = this.parts;
     const lead = retries.failuresOf(probe.id) - retries.failuresOf(entry.id);
-    const isLaterHeld = entry.id !== probe.id && probe.position < entry.position && entry.position < 0;
-    return entry.waitMs === 0 && (isLaterHeld ? lead > 0 : lead >= 0);
+    const isLaterParked = entry.id !== probe.id && probe.position < entry.position && entry.position < 0;
+    return entry.waitMs === 0 && (isLaterParked ? lead > 0 : lead >= 0);
   }
 
   /** Whether the route works, or needs the row as its probe. A row that has a choice is not delayed twice. */

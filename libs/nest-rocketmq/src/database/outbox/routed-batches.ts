@@ -141,7 +141,7 @@ export class RoutedBatches {
     if (this.pending.has(entry.id)) return false;
     const route = routes.choose(entry, busy);
     const knownError = routes.errorOf(route);
-    // A delayed message must not hold back its key, so it fails at once and thereby leaves the order.
+    // A delayed message must not block its key, so it fails at once and thereby leaves the order.
     const mustLeave = entry.mayBeDelayed && entry.orderingKey !== undefined && !entry.isTried;
     if (this.takePrompt(entry, route, isFirst) && !mustLeave) plans.set(entry.id, { route, isProbe: knownError !== undefined });
     else if (knownError !== undefined && !mustLeave) routes.addWaiting(route, entry, isFirst);
@@ -285,7 +285,7 @@ async function save(rows: RelayRows, results: readonly Result[]): Promise<void> 
   const failures: Verdict[] = [];
   for (const verdict of results.flatMap((result) => result.verdict ?? [])) {
     if (verdict.kind === 'retry' || verdict.kind === 'rejected') failures.push(verdict);
-    else await rows.hold(verdict.id, verdict.retryInMs, verdict.kind === 'early' ? undefined : verdict.error);
+    else await rows.park(verdict.id, verdict.retryInMs, verdict.kind === 'early' ? undefined : verdict.error);
   }
   for (const group of groupBy(failures, ({ error, retryInMs }) => `${retryInMs} ${error}`)) {
     const ids = group.map(({ id }) => id);

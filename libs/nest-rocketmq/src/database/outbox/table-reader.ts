@@ -7,8 +7,8 @@ const WIDE_PAGE = 4000;
 const KEYS_MAX = 500_000;
 /** Limits the size of a page. Beyond this many skipped rows at unsettled positions, all further rows with a key wait for a later pass. */
 const OVERLAP_MAX = 100_000;
-/** Allows for the clock of another process that holds a row. */
-const HELD_OVERLAP_MS = 5000;
+/** Allows for the clock of another process that parks a row. */
+const PARKED_OVERLAP_MS = 5000;
 
 /** Decides whether a row joins the batch. @param isFirst false if the batch has an earlier row with its key, whose send may still fail */
 export type Accepts = (entry: OutboxEntry, isFirst: boolean) => boolean;
@@ -42,7 +42,7 @@ export class TableReader {
   floor = 0;
   /** The time that the reads of the current or last pass have taken, and the number of rows that it has skipped. */
   cost = { ms: 0, skipped: 0 };
-  private heldSinceMs = 0;
+  private parkedSinceMs = 0;
   private readonly blockedBelowFloor = new Set<string>();
   private pass: Pass | undefined;
   private isSkipping = false;
@@ -56,7 +56,7 @@ export class TableReader {
   /** Begins a pass if none is in progress. */
   nextRange(settled: number, nowMs: number): ScanRange {
     if (this.pass === undefined) this.cost = { ms: 0, skipped: 0 };
-    const { floor, heldSinceMs, isSkipping, batchSize } = this;
+    const { floor, parkedSinceMs, isSkipping, batchSize } = this;
     const unread = { after: -Infinity, last: undefined, certain: floor, overlap: 0, overflow: Infinity };
     const pass = (this.pass ??= { ...unread, settled, settledNow: settled, beganAt: nowMs, blocked: new Map() });
     pass.settledNow = settled;
@@ -67,7 +67,7 @@ export class TableReader {
     return {
       after,
       floor,
-      heldSinceMs,
+      parkedSinceMs,
       limit: overlap + batchSize + (isSkipping ? Math.max(WIDE_PAGE, overlap) : 0),
       willLoad: !isSkipping,
     };
@@ -141,7 +141,7 @@ export class TableReader {
     if (pass === undefined) return;
     this.pass = undefined;
     this.floor = Math.max(this.floor, Math.min(pass.settled, floorMax, pass.overflow - 1));
-    if (this.floor > 0) this.heldSinceMs = pass.beganAt - HELD_OVERLAP_MS;
+    if (this.floor > 0) this.parkedSinceMs = pass.beganAt - PARKED_OVERLAP_MS;
     for (const [key, first] of pass.blocked) if (first <= this.floor) this.blockedBelowFloor.add(key);
   }
 

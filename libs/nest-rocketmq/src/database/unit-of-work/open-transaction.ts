@@ -4,7 +4,7 @@ import { TransactionProgress, type Phase } from './transaction-progress.js';
 /**
  * The life cycle of a transaction in any database, whoever has opened it. While it is open, sends and hooks join it, and `keepOpen` makes the commit wait
  * for writes that nobody awaits. A subclass talks to the database, and moves `state` through `committing` to `committed`, or to `failed`. It then calls
- * `notifyClosed`, which releases the work that `route` has held back during the commit, and `runHooks`. Later work runs alone after a commit, but is
+ * `notifyClosed`, which releases the work that `route` has delayed during the commit, and `runHooks`. Later work runs alone after a commit, but is
  * refused after a rollback, so that it cannot commit without the rest.
  */
 export abstract class OpenTransaction {

@@ -93,7 +93,7 @@ export class SimulatedTable {
       sent: (ids) => change(ids, 'deleted'),
       fail: (ids, _, retryInMs = Infinity) => change(ids, clock.monotonic() + retryInMs),
       reserve: (ids, forMs) => change(ids, clock.monotonic() + forMs),
-      hold: () => Promise.reject(new Error('the search has no delayed messages')),
+      park: () => Promise.reject(new Error('the search has no delayed messages')),
       openWriters: () => this.statement(() => [...this.rows].flatMap(([id, row]) => (row.isCommitted || this.hidesWriters ? [] : id))),
     };
     const due = () => {
