@@ -8,9 +8,11 @@ import { byKey, groupBy, type RelayTransport, type RowSender } from './row-sende
 import { ScanSchedule } from './scan-schedule.js';
 
 /** How long a batch waits for its sends, and for its probes. A later batch records the results of those that take longer. */
-const [SEND_WAIT_MS, PROBE_WAIT_MS] = [500, 50];
+const SEND_WAIT_MS = 500;
+const PROBE_WAIT_MS = 50;
 /** The row of such a send is reserved for this long, and the reservation is renewed until the send ends. */
-const [RESERVED_MS, RENEWAL_MS] = [5000, 2000];
+const RESERVED_MS = 5000;
+const RENEWAL_MS = 2000;
 
 interface Plan {
   readonly route: Route;
@@ -187,9 +189,12 @@ export class RoutedBatches {
     const { sender, wake } = this.parts;
     let isOver = false;
     const begin = (send: Send) => {
-      if (isOver || lease.lost) this.schedule.revisit(send.position);
-      else this.pending.set(send.id, { send, renewAtMs: 0 });
-      return !isOver && !lease.lost;
+      if (isOver || lease.lost) {
+        this.schedule.revisit(send.position);
+        return false;
+      }
+      this.pending.set(send.id, { send, renewAtMs: 0 });
+      return true;
     };
     const end = (send: Send, verdict: Verdict | undefined) => {
       this.arrived.push({ send, verdict });
@@ -213,17 +218,20 @@ export class RoutedBatches {
 
   private async waitAtMost(waitMs: number, sends: readonly Promise<void>[]): Promise<void> {
     const { clock } = this.parts;
-    let timer: Timer | undefined;
     // The clock of a test must not move on while a send is running.
     const isLimited = sends.length > 0 && clock.timeline === undefined;
-    const limit = new Promise<void>((resolve) => (timer = isLimited ? clock.after(waitMs, resolve) : undefined));
-    await Promise.race([Promise.all(sends), limit]).finally(() => timer?.cancel());
+    const limit = Promise.withResolvers<void>();
+    const timer = isLimited ? clock.after(waitMs, limit.resolve) : undefined;
+    await Promise.race([Promise.all(sends), limit.promise]).finally(() => timer?.cancel());
   }
 
   /** Takes results that have arrived, and updates the states of their routes. */
   private collect(isWanted: (result: Result) => boolean): Result[] {
     const results: Result[] = [];
-    for (const result of this.arrived.splice(0)) (isWanted(result) ? results : this.arrived).push(result);
+    for (const result of this.arrived.splice(0)) {
+      if (isWanted(result)) results.push(result);
+      else this.arrived.push(result);
+    }
     for (const { send } of results) this.pending.delete(send.id);
     const tried = results.filter(({ send }) => send.knownError === undefined);
     for (const ofRoute of groupBy(tried, ({ send }) => send.route.name)) this.judgeRoute(ofRoute[0].send.route, ofRoute);

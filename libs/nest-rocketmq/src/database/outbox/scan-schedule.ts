@@ -6,8 +6,10 @@ import { TableReader, type Accepts } from './table-reader.js';
 /** A table that can be read in this time is always read from its beginning. */
 const CHEAP_MS = 5;
 /** The pause after a sweep as a multiple of its duration: if no retry is due, and if one is. */
-const [PAUSE_FACTOR, RETRY_PAUSE_FACTOR] = [100, 10];
-const [PAUSE_MIN_MS, PAUSE_MAX_MS] = [1000, 60_000];
+const PAUSE_FACTOR = 100;
+const RETRY_PAUSE_FACTOR = 10;
+const PAUSE_MIN_MS = 1000;
+const PAUSE_MAX_MS = 60_000;
 
 export interface Selection {
   readonly taken: readonly OutboxEntry[];
@@ -58,7 +60,8 @@ export class ScanSchedule {
     const page = await rows.scan(range);
     reader.cost.ms += clock.monotonic() - beganMs;
     if (this.isNewEpoch(page.epoch)) {
-      [this.front, this.sweep] = [new TableReader(this.batchSize), undefined];
+      this.front = new TableReader(this.batchSize);
+      this.sweep = undefined;
       settled.forget();
       return { taken: [], end: () => true };
     }
@@ -102,8 +105,11 @@ export class ScanSchedule {
     const { endedMs, ms } = this.lastSweep;
     const { floor } = this.front;
     const nowMs = this.clock.monotonic();
-    for (const [second, position] of this.retries)
-      if (second * 1000 <= nowMs && this.retries.delete(second)) this.isRetryDue ||= position <= floor;
+    for (const [second, position] of this.retries) {
+      if (second * 1000 > nowMs) continue;
+      this.retries.delete(second);
+      if (position <= floor) this.isRetryDue = true;
+    }
     const regularMs = this.isRetryDue ? 0 : Math.min(Math.max(PAUSE_FACTOR * ms, PAUSE_MIN_MS), PAUSE_MAX_MS);
     return floor > 0 && nowMs >= endedMs + Math.max(regularMs, RETRY_PAUSE_FACTOR * ms);
   }
@@ -114,6 +120,9 @@ export class ScanSchedule {
       if (this.lastSweep.isCheap) this.settled.forget();
     }
     reader.endPass(this.settled.value);
-    if (reader === this.sweep) [this.front, this.sweep] = [reader, undefined];
+    if (reader === this.sweep) {
+      this.front = reader;
+      this.sweep = undefined;
+    }
   }
 }

@@ -34,7 +34,8 @@ export class SettledPosition {
   }
 
   forget(): void {
-    this.value = this.highest = 0;
+    this.value = 0;
+    this.highest = 0;
     this.candidate = undefined;
   }
 }

@@ -58,7 +58,8 @@ export class TableReader {
     if (this.pass === undefined) this.cost = { ms: 0, skipped: 0 };
     const { floor, parkedSinceMs, isSkipping, batchSize } = this;
     const unread = { after: -Infinity, last: undefined, certain: floor, overlap: 0, overflow: Infinity };
-    const pass = (this.pass ??= { ...unread, settled, settledNow: settled, beganAt: nowMs, blocked: new Map() });
+    this.pass ??= { ...unread, settled, settledNow: settled, beganAt: nowMs, blocked: new Map() };
+    const { pass } = this;
     pass.settledNow = settled;
     if (pass.overlap > OVERLAP_MAX) pass.overflow = Math.min(pass.overflow, pass.certain);
     const after = pass.after < pass.overflow ? Math.min(pass.after, pass.certain) : pass.after;
@@ -77,7 +78,8 @@ export class TableReader {
   select(range: ScanRange, page: ScanPage, accepts: Accepts) {
     const { pass, cost, batchSize } = this;
     if (pass === undefined) throw new Error('no pass is in progress');
-    const last = (pass.last ??= page.last);
+    pass.last ??= page.last;
+    const { last } = pass;
     const taken: OutboxEntry[] = [];
     const skippedBefore = cost.skipped;
     const entries = page.entries.filter(({ position }) => position <= last);

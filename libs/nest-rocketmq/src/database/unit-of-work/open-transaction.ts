@@ -1,4 +1,5 @@
 import { runEndHooks, type EndHook, type HookParts } from './end-hooks.js';
+import { leavesAlone } from './send-rules.js';
 import { TransactionProgress, type Phase } from './transaction-progress.js';
 
 /**
@@ -26,7 +27,8 @@ export abstract class OpenTransaction {
 
   /** Calls `alone` if the transaction has committed, and `joined` otherwise. During the commit it waits for the result. */
   route<T>(joined: () => T, alone: () => T): T | Promise<Awaited<T>> {
-    if (this.status !== 'committing') return this.status === 'committed' ? alone() : joined();
+    if (leavesAlone(this.status)) return alone();
+    if (this.status !== 'committing') return joined();
     return new Promise((resolve) => this.onClose(resolve)).then(() => this.route(joined, alone)) as Promise<Awaited<T>>;
   }
 
@@ -64,6 +66,9 @@ export abstract class OpenTransaction {
   }
 
   protected notifyClosed(): void {
-    for (const listener of [...this.listeners]) if (this.listeners.delete(listener)) listener(this.status === 'committed');
+    for (const listener of [...this.listeners]) {
+      const isWaiting = this.listeners.delete(listener);
+      if (isWaiting) listener(this.status === 'committed');
+    }
   }
 }

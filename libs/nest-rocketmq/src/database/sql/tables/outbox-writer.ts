@@ -53,7 +53,8 @@ export function* partsOf<Row>(all: readonly Row[], sizeOf: (row: Row) => number)
     bytes += sizeOf(row);
     if (rows.length < STATEMENT_ROWS && bytes < STATEMENT_BYTES) continue;
     yield rows;
-    [rows, bytes] = [[], 0];
+    rows = [];
+    bytes = 0;
   }
   if (rows.length > 0) yield rows;
 }
