@@ -29,7 +29,8 @@ function effectOnDriver(dialect: DatabaseDialect): Library['effectOf'] {
   return (method, [statement]) => {
     if (method !== 'query' && method !== 'execute') return method === 'commit' ? 'commit' : 'end';
     const { kind } = parseStatement(dialect, textOf(statement));
-    return kind === 'commit' ? 'commit' : OTHER_ENDS.includes(kind) ? 'end' : undefined;
+    if (kind === 'commit') return 'commit';
+    return OTHER_ENDS.includes(kind) ? 'end' : undefined;
   };
 }
 
@@ -66,7 +67,11 @@ function ofSequelize(transaction: Transaction): readonly [object, Library] {
     effectOf: (method) => (method === 'commit' ? 'commit' : 'end'),
     query: (_, text, values) => called((done) => transaction.connection.query(text, values, done)),
     rollback: (call) => call('rollback'),
-    beforeRelease: (listener) => wrapMethod(transaction, 'cleanup', (cleanup) => (listener(), cleanup())),
+    beforeRelease: (listener) =>
+      wrapMethod(transaction, 'cleanup', (cleanup) => {
+        listener();
+        return cleanup();
+      }),
   };
   return [transaction, library];
 }
@@ -102,7 +107,9 @@ function divert(connection: object, name: string, detour: Method): () => unknown
   const shared = sharedMethodOf(connection, name);
   if (shared === undefined) return replace(connection, name, detour);
   shared.detour = detour;
-  return () => (shared.detour = undefined);
+  return () => {
+    shared.detour = undefined;
+  };
 }
 
 function watch(connection: object, library: Library): CommitSteps {

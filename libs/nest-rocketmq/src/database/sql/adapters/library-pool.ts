@@ -56,7 +56,10 @@ export function libraryPoolAdapter<Name extends string>(library: LibraryPool<Nam
   const aside = { query: (...args: unknown[]) => sendAside('query', args), execute: (...args: unknown[]) => sendAside('execute', args) };
   const transaction: DatabaseAdapter<Connection>['transaction'] = (work, { isolationLevel } = {}) =>
     borrow((connection) => {
-      const [send, end] = [(text: string) => query(connection, text), (hasEnded: boolean) => hasEnded || watched.discard(connection)];
+      const send = (text: string) => query(connection, text);
+      const end = (hasEnded: boolean) => {
+        if (!hasEnded) watched.discard(connection);
+      };
       return transact(send, beginStatements(dialect, isolationLevel), () => work(connection), end);
     });
   const guard = {

@@ -28,11 +28,16 @@ function watchLogins<Name extends string>(holder: Methods<Name>, field: string, 
     createConnection(options: object): object;
   };
   if (!hasMethods(holder, connect) || !(hasMethods(module, 'Client') || hasMethods(module, 'createConnection'))) return undefined;
-  const [pending, original] = [new Set<object>(), holder[connect].bind(holder)];
+  const pending = new Set<object>();
+  const original = holder[connect].bind(holder);
   let created: object | undefined;
-  const createConnection = (options: object) => (created = module.createConnection(options));
+  const createConnection = (options: object) => {
+    created = module.createConnection(options);
+    return created;
+  };
   function Client(options: object) {
-    return (created = new module.Client(options));
+    created = new module.Client(options);
+    return created;
   }
   Reflect.set(holder, field, overlay(module, { Client, createConnection }));
   const begin = (settings: unknown): Login => {
@@ -84,7 +89,9 @@ export interface KnexClient extends Methods<'acquireRawConnection'> {
 export const knexPoolState = (client: KnexClient): LibraryPoolState => ({
   entries: () => (client.pool?.destroyed === false ? { busy: client.pool.used, idle: client.pool.free } : undefined),
   logins: watchLogins(client, 'driver', 'acquireRawConnection'),
-  evict: (driver) => void Reflect.set(driver, '__knex__disposed', 'nest-rocketmq has discarded the connection'),
+  evict: (driver) => {
+    Reflect.set(driver, '__knex__disposed', 'nest-rocketmq has discarded the connection');
+  },
 });
 
 function probeOf({ logins, settings }: LibraryPoolState): ProbeConnection {

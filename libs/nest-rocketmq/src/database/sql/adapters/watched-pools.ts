@@ -40,17 +40,23 @@ interface PgPool {
   _remove(client: PgClient): void;
 }
 
+function pendingTextOf(client: PgClient): string | undefined {
+  const query = '_activeQuery' in client ? client._activeQuery : client.activeQuery;
+  if (client.processID === null) return '';
+  if (query?.callback === undefined) return undefined;
+  return query.text ?? '';
+}
+
 function pgConnectionOf(client: PgClient, isIdle: boolean, closeIdle: () => void): PooledConnection | undefined {
   const socket = client.connection?.stream;
   const showsQuery = client.processID === null || '_activeQuery' in client || 'activeQuery' in client;
   if (!countsBytes(socket) || !showsQuery) return undefined;
-  const query = '_activeQuery' in client ? client._activeQuery : client.activeQuery;
   return {
     driver: client,
     socket,
     id: client.processID?.toString(),
     isIdle,
-    pendingText: client.processID === null ? '' : query?.callback === undefined ? undefined : (query.text ?? ''),
+    pendingText: pendingTextOf(client),
     close: (error) => (isIdle ? closeIdle() : sever(client, socket, error)),
   };
 }
@@ -183,7 +189,8 @@ export function mariaDbPool(pool: EventEmitter & { readonly closed: boolean }): 
     const { socket } = connection;
     if (!countsBytes(socket) || socket.destroyed || !hasMethods(connection.receiveQueue, 'toArray')) return;
     if (!known.has(connection)) withoutClosed();
-    known.set((sample = connection), { socket, isIdle });
+    sample = connection;
+    known.set(connection, { socket, isIdle });
   };
   pool.on('acquire', track(false)).on('release', track(true));
   return {
@@ -210,7 +217,9 @@ export function mariaDbPool(pool: EventEmitter & { readonly closed: boolean }): 
       return {
         connect: () => connection.connect().then(() => String(connection.info.threadId)),
         query: (sql, values) => new Promise((resolve, reject) => connection.query({ sql, values }, resolve, reject)),
-        close: () => void connection.socket?.destroy(new Error('the probe has ended')),
+        close: () => {
+          connection.socket?.destroy(new Error('the probe has ended'));
+        },
       };
     },
   };
