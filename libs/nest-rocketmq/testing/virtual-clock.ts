@@ -85,14 +85,18 @@ export class VirtualClock implements Clock {
       await settled();
       // Fake timers that advance do so in their own turns, which gives the timers of a listener some time.
       if (setImmediate !== realTimers.setImmediate) for (let turn = 0; turn < SETTLE_TURNS; turn += 1) await new Promise(setImmediate);
-      await (this.quiet = this.untilQuiet());
+      this.quiet = this.untilQuiet();
+      await this.quiet;
     };
     if (ms > LEAD_MS) {
       this.longAdvances += 1;
-      return this.visitEvents(ms, settle).finally(() => (this.longAdvances -= 1));
+      return this.visitEvents(ms, settle).finally(() => {
+        this.longAdvances -= 1;
+      });
     }
     await settled();
-    await (this.quiet = this.untilQuiet());
+    this.quiet = this.untilQuiet();
+    await this.quiet;
     for (let leftMs = ms; leftMs > 0; leftMs -= STEP_MIN_MS) {
       this.step(Math.min(STEP_MIN_MS, leftMs));
       await settle();
@@ -106,8 +110,9 @@ export class VirtualClock implements Clock {
     await this.work.finish(settle);
     for (let doneMs = 0; doneMs < ms;) {
       const gapMs = Math.max(STEP_MIN_MS, this.untilNextEvent());
+      const quietLimitMs = doneMs < skipFromMs ? strideMs : Infinity;
       // The first step after an event is short, because its message may not have reached the listener yet.
-      const limitMs: number = wasEvent ? STEP_MIN_MS : doneMs < skipFromMs ? strideMs : Infinity;
+      const limitMs: number = wasEvent ? STEP_MIN_MS : quietLimitMs;
       const stepMs: number = Math.min(gapMs, limitMs, ms - doneMs);
       if (stepMs > strideMs) this.hideFromUpkeep(stepMs - STEP_MIN_MS);
       this.step(stepMs);

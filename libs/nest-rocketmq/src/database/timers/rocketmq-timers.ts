@@ -108,7 +108,9 @@ export class RocketMQTimers {
     const { connection, parts } = this;
     return this.change(name, options, destination, () => {
       const plan = planOf(draftOf(destination, payload, options), connection.clock.now());
-      const [key, encoded, isKept] = [this.keyOf(name), encodedDraft(plan.draft, connection), options.keepExisting === true];
+      const key = this.keyOf(name);
+      const encoded = encodedDraft(plan.draft, connection);
+      const isKept = options.keepExisting === true;
       const rowOf = (given: OutboxMessage, old?: TimerRow) => {
         const message = plan.calendar === undefined ? { ...given, id: newOutboxId(plan.dueAt) } : withTickKey(given, key, connection);
         return timerRowOf({ name: key, message, ...timesAfter(old && timerOf(old), plan) });
@@ -131,9 +133,13 @@ export class RocketMQTimers {
       return async (run, access) => {
         let stored: TimerRow | undefined;
         const draft = { ...encoded, options: { ...encoded.options, part: encoded.options.part ?? this.partOf(name, access) } };
-        await parts.sends.withRow(draft, access?.transaction, async (message) => void (stored = await write(run, message)));
+        await parts.sends.withRow(draft, access?.transaction, async (message) => {
+          stored = await write(run, message);
+        });
         const storedAt = stored?.dueAt ?? undefined;
-        const expect = (isCommitted = true) => void (isCommitted && parts.due.expect(storedAt ?? Infinity));
+        const expect = (isCommitted = true) => {
+          if (isCommitted) parts.due.expect(storedAt ?? Infinity);
+        };
         if (access === undefined) expect();
         else access.transaction.onClose(expect);
         return storedAt !== undefined;
@@ -193,7 +199,10 @@ export class RocketMQTimers {
 
   /** @param prepare runs at once. Its error is reported like any other, and so fails the transaction of a call that is not awaited */
   private change<T>(name: string, options: TimerTransactionOption | undefined, subject: unknown, prepare: () => Change<T>): Promise<T> {
-    const prepared = eager(() => (checkedName('name', name), prepare()));
+    const prepared = eager(() => {
+      checkedName('name', name);
+      return prepare();
+    });
     const change: Change<T> = async (run, access) => prepared()(run, access);
     const changed = this.route(name, options ?? {}, change);
     return (options?.transaction ?? undefined) === undefined && scopeOfSend() !== undefined
@@ -210,7 +219,10 @@ export class RocketMQTimers {
     const joined = async (messages: StoreMessages) => {
       const access = sends.timerAccessOf(messages);
       if (access === undefined) throw new InvalidInput('transaction', UNCERTAIN);
-      const run: Run = async (work) => (access.transaction.assertOpen(), work(store.rowsIn(access.place)));
+      const run: Run = async (work) => {
+        access.transaction.assertOpen();
+        return work(store.rowsIn(access.place));
+      };
       return this.inOrder(access.transaction, name, run, (ordered) => call(ordered, access));
     };
     return scopeOfSend()?.join(this.connection, joined, alone) ?? alone();
@@ -222,7 +234,9 @@ export class RocketMQTimers {
     const calls = this.lastCalls.get(transaction) ?? new Map<string, Promise<unknown>>();
     const earlier = calls.get(name);
     const result = call((...steps) => earlier?.then(() => run(...steps)) ?? run(...steps), undefined);
-    const last: Promise<unknown> = Promise.allSettled([earlier, result]).then(() => calls.get(name) === last && calls.delete(name));
+    const last: Promise<unknown> = Promise.allSettled([earlier, result]).then(() => {
+      if (calls.get(name) === last) calls.delete(name);
+    });
     this.lastCalls.set(transaction, calls.set(name, last));
     return result;
   }

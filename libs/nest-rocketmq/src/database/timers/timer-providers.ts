@@ -47,7 +47,11 @@ export const timerProviders = (name: string | undefined): Provider[] => [
       modules: ModulesContainer,
     ) {
       connection.stores.schedules = new Schedules(connection, registry, timers);
-      return { onModuleInit: () => void (timers.store.isRequired ||= isInjected(modules, timers.store)) };
+      return {
+        onModuleInit() {
+          timers.store.isRequired ||= isInjected(modules, timers.store);
+        },
+      };
     },
   },
 ];

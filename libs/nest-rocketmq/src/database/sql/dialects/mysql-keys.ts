@@ -63,7 +63,9 @@ function leasesIn(table: string): Pick<KeySql, 'lease' | 'endLease'> {
   const done = `SELECT 1 AS one FROM ${table} WHERE id = ? AND expires_at > ${IN_MICROS} FOR UPDATE NOWAIT`;
   return {
     async lease(query, row) {
-      const [id, token, duration] = [leaseIdOf(row), row.token, micros(row.leaseMs)];
+      const id = leaseIdOf(row);
+      const token = row.token;
+      const duration = micros(row.leaseMs);
       await query(upsert, [id, token, duration, token, token, token, duration]);
       const [other] = rowsOf<{ left_micros: unknown }>(await query(rival, [id, token]), 'left_micros');
       // This read locks a gap if the key is new. It comes last and never waits, so that two leases do not deadlock on that gap.
