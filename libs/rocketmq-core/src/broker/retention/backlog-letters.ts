@@ -54,7 +54,13 @@ export class BacklogLetters {
       const overhead = backlog.count * LETTER_OVERHEAD;
       if (overhead <= room) sized.push({ ...backlog, size: overhead + (await this.sizeOf(backlog.queues)) });
     }
-    return sized.sort((a, b) => a.size - b.size).filter(({ size }) => (room -= size) >= 0);
+    sized.sort((a, b) => a.size - b.size);
+    const small = [];
+    for (const backlog of sized) {
+      room -= backlog.size;
+      if (room >= 0) small.push(backlog);
+    }
+    return small;
   }
 
   /** A failure concerns only its own backlog, which is then reported as lost. @returns whether all of its letters are durable */
@@ -84,10 +90,12 @@ export class BacklogLetters {
     const { store, redeliveryTopics, unsaved } = this.options;
     const topic = redeliveryTopics.deadLetterQueue(backlog.group).topic.topicName;
     await unsaved.pendingOf(topic);
-    let [batch, size] = [[] as MessageExt[], 0];
+    let batch: MessageExt[] = [];
+    let size = 0;
     const append = async () => {
       await Promise.all(batch.map((message) => this.append(message, backlog.group, topic)));
-      [batch, size] = [[], 0];
+      batch = [];
+      size = 0;
     };
     for await (const entries of this.scan.entriesOf(backlog))
       for (const entry of entries) {

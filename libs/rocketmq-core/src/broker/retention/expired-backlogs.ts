@@ -65,9 +65,9 @@ export class ExpiredBacklogs {
 
   constructor(private readonly options: ExpiredBacklogsOptions) {
     const { files, root, logger } = options;
-    const file = (this.file = new JsonFile({ files, path: `${root}/config/${NAME}`, parse: (text) => JSON.parse(text) as Content }));
+    this.file = new JsonFile({ files, path: `${root}/config/${NAME}`, parse: (text) => JSON.parse(text) as Content });
     const text = () => JSON.stringify({ physicalEnd: this.physicalEnd, backlogs: [...this.backlogs.values()] } satisfies Content);
-    this.saver = new TableSaver({ name: NAME, file, logger, text });
+    this.saver = new TableSaver({ name: NAME, file: this.file, logger, text });
   }
 
   /** An unreadable report does not prevent the start. */

@@ -88,7 +88,10 @@ export class PendingMessages implements MessageHolder {
     const losses: Loss[] = [];
     for (const { topic, queueId, offsets } of await this.expiringQueues(scan)) {
       // An unreadable file must not keep the disk full, so all of its messages count.
-      const count = await this.countPending({ topic, queueId, offsets }, scan).catch(() => (scan.assertActive(), lengthOf([offsets])));
+      const count = await this.countPending({ topic, queueId, offsets }, scan).catch(() => {
+        scan.assertActive();
+        return lengthOf([offsets]);
+      });
       if (count > 0) losses.push({ kind: 'pending', group: ownerOf(topic), topic, count });
     }
     return losses;
@@ -161,7 +164,12 @@ export class PendingMessages implements MessageHolder {
     const holders = await this.sizes.measure(queues, (stored) => this.statesOf(stored, scan));
     const budget = holders.length === 0 ? 0 : copyBudget();
     let room = budget;
-    return { holders, budget, excess: new Set(holders.filter(({ size }) => (room -= size) < 0).map(keyOf)) };
+    const excess = new Set<string>();
+    for (const holder of holders) {
+      room -= holder.size;
+      if (room < 0) excess.add(keyOf(holder));
+    }
+    return { holders, budget, excess };
   }
 
   private keptQueues(): Pick<Expiring, 'topic' | 'queueId'>[] {

@@ -171,7 +171,8 @@ export class GroupAdmin {
     } & AdminCallLimits = {},
   ): Promise<void> {
     const { deleteTopics: withTopics = false, cleanOffset: withOffsets = withTopics, force = false, target = 'all', ...limits } = options;
-    const [deleteTopics, cleanOffset] = [parseSwitch(withTopics), parseSwitch(withOffsets)];
+    const deleteTopics = parseSwitch(withTopics);
+    const cleanOffset = parseSwitch(withOffsets);
     if ((deleteTopics || cleanOffset) && !parseSwitch(force)) {
       const masters = await this.call.masters(target, limits);
       await this.guard?.assertNone(

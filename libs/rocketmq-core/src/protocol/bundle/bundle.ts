@@ -11,8 +11,10 @@ export const Bundle = defineCommand({ code: 21121, name: 'BUNDLE', access: 'any'
 export const ITEMS_MAX = 64;
 /** An item keeps its whole bundle in memory, although it counts only with its own size. */
 export const BUNDLE_SIZE_MAX = 64 * KIB - 1;
-/** The index of the template precedes each item, and a length precedes the text of a new template. */
-const [INDEX_SIZE, LENGTH_SIZE] = [1, 2];
+/** The index of the template precedes each item. */
+const INDEX_SIZE = 1;
+/** A length precedes the text of a new template. */
+const LENGTH_SIZE = 2;
 
 type Header = Readonly<Record<string, unknown>>;
 
@@ -66,13 +68,15 @@ export class BundlePrinter {
 
   /** @returns the body, which is valid until the next call; undefined if the requests need frames of their own */
   print(requests: readonly BundledRequest[]): Buffer | undefined {
-    const bytes = (this.bytes ??= Buffer.allocUnsafeSlow(BUNDLE_SIZE_MAX + 4));
+    this.bytes ??= Buffer.allocUnsafeSlow(BUNDLE_SIZE_MAX + 4);
+    const { bytes } = this;
     const templates: BundledRequest[] = [];
     let at = 0;
     for (const request of requests) {
       if (!hasOwnFields(request.header) || at + INDEX_SIZE + LENGTH_SIZE > BUNDLE_SIZE_MAX) return undefined;
       const known = templates.findLastIndex((template) => areAlike(template, request));
-      bytes[at++] = known < 0 ? templates.length : known;
+      bytes[at] = known < 0 ? templates.length : known;
+      at += INDEX_SIZE;
       if (known < 0) {
         templates.push(request);
         const size = bytes.write(templateText(request), at + LENGTH_SIZE);

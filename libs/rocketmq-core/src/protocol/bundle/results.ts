@@ -42,8 +42,8 @@ function malformed(): never {
 
 const integer = (value: unknown): number => (Number.isSafeInteger(value) ? (value as number) : malformed());
 const optionalInteger = (value: unknown): number | undefined => (value === null || value === undefined ? undefined : integer(value));
-const optionalText = (value: unknown): string | undefined =>
-  typeof value === 'string' ? value : (value ?? undefined) === undefined ? undefined : malformed();
+const text = (value: unknown): string => (typeof value === 'string' ? value : malformed());
+const optionalText = (value: unknown): string | undefined => (value === null || value === undefined ? undefined : text(value));
 
 /** @throws ProtocolViolation */
 export function decodeResults({ ext, body }: Pick<Frame, 'ext' | 'body'>): BundleResult[] {

@@ -39,7 +39,10 @@ export class DiskWatchLoop {
 
   constructor(private readonly options: DiskWatchOptions) {
     const { clock, logger } = options;
-    this.loop = new Loop({ name: 'disk space check', clock, logger, periodMs: PERIOD_MS, initialDelayMs: 0, run: () => void this.check() });
+    const run = () => {
+      this.check();
+    };
+    this.loop = new Loop({ name: 'disk space check', clock, logger, periodMs: PERIOD_MS, initialDelayMs: 0, run });
   }
 
   start(): void {
@@ -112,7 +115,8 @@ export class DiskWatchLoop {
 
   check(): DiskPressure {
     const { health, log, folders } = this.options;
-    const [commitLog, consumeQueue] = [this.pressingShare(folders.commitLog), this.pressingShare(folders.consumeQueue)];
+    const commitLog = this.pressingShare(folders.commitLog);
+    const consumeQueue = this.pressingShare(folders.consumeQueue);
     const share = Math.max(commitLog, consumeQueue);
     const pressure = this.pressureOf(share);
     const isInReserve = share < this.reserveEnd;
