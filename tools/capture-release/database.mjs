@@ -4,6 +4,7 @@ import { BSON, MongoClient } from 'mongodb';
 import { createPool } from 'mysql2/promise';
 import pg from 'pg';
 import { startDatabase } from '../peers/start-database.mjs';
+import { fillScene, observeScene, scenes } from './database-scenes.mjs';
 import { identitiesOf, PLAN, sendCauses, startListeners } from './derived-ids.mjs';
 import { coreOf, load, loadEntry } from './programs.mjs';
 
@@ -11,6 +12,7 @@ const CENTURY = 100 * 365 * 86_400_000;
 /** The broker refuses larger bodies for good, and longer delays for the time being. */
 const LIMITS = { maxMessageSize: 1500, timerMaxDelaySec: 1 };
 const SENT = 'rocketmq_outbox_sent';
+const TIMERS = 'rocketmq_outbox_timers';
 const TABLES = ['rocketmq_idempotency', 'rocketmq_outbox', 'rocketmq_transactions'];
 
 /** `literal` is an expression for the value of a column as SQL. */
@@ -151,7 +153,7 @@ function openSql(nest, name, url) {
       ...(await insertsOf({ ...dialect, tables }, rows)),
       ...dialect.ending,
     ],
-    drop: () => rows(`DROP TABLE ${dialect.tables.join(', ')}`),
+    drop: () => rows(`DROP TABLE ${[...dialect.tables, TIMERS].join(', ')}`),
     close: () => pool.end(),
   };
 }
@@ -195,7 +197,7 @@ async function openBed(clone, name, url) {
     const app = await NestFactory.createApplicationContext({ module: class App {}, imports }, { logger: false, abortOnError: false });
     return work({ nest, app, eventually, admin: app.get(nest.RocketMQConnection).unwrap().admin() }).finally(() => app.close());
   };
-  return { ...storage, name, clone, core, testing, run, close: () => Promise.all([storage.close(), testing.stop()]) };
+  return { ...storage, name, clone, core, nest, NestFactory, testing, run, close: () => Promise.all([storage.close(), testing.stop()]) };
 }
 
 async function recordOf({ name, clone, testing: { namesrvAddr }, tables, adapter, run, rowsIn, dump }) {
@@ -241,6 +243,19 @@ async function recoveryRecordOf({ core, testing, tables, run, rowsIn, dump }) {
   return { statements, namesrvAddr, plan: PLAN, kept: await sentTo(PLAN.topic), waiting: await sentTo('waiting') };
 }
 
+/** The tables of each scene, and what the release does with them. */
+async function sceneRecordsOf(bed) {
+  const records = {};
+  for (const [name, { tables }] of Object.entries(scenes)) {
+    await bed.drop();
+    const namesrvAddr = await fillScene(bed, name);
+    const statements = await bed.dump(tables, { timers: tables.includes(TIMERS) });
+    const found = await observeScene(bed, name, namesrvAddr);
+    records[name] = { statements, namesrvAddr, found };
+  }
+  return records;
+}
+
 /** @returns the text of each file to keep, by its name */
 export async function databaseOf(clone) {
   const files = new Map();
@@ -252,6 +267,7 @@ export async function databaseOf(clone) {
       files.set(`${name}.json`, JSON.stringify(await recordOf(bed)));
       await bed.drop();
       files.set(`${name}-recovery.json`, JSON.stringify(await recoveryRecordOf(bed)));
+      files.set(`${name}-scenes.json`, JSON.stringify(await sceneRecordsOf(bed)));
     } finally {
       await bed?.close();
       await server.stop();

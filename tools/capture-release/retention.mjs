@@ -1,5 +1,6 @@
 // Since format 12, retention copies pending dead letters and abandoned transactions to the end of the log, keeps the files of a backlog,
-// and records the backlogs that it has deleted.
+// and records the backlogs that it has deleted. Since format 13, a group has its subscriptions before it has offsets, and the record of losses
+// includes dead letters and topics without a subscription.
 import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -76,6 +77,36 @@ class Visit {
     await this.send(topic, ['waiting-0', 'waiting-1', 'waiting-2']);
   }
 
+  /** The group of the topic's name turns the only message into a dead letter. */
+  async leaveLetter(topic) {
+    await this.send(topic, ['refused']);
+    await this.consume(topic, topic, 1, { deadLetter: true, reason: 'refused' });
+  }
+
+  /** The group of the topic's name is stopped before the topic exists, so it has no offset. */
+  async leaveSubscription(topic) {
+    const consumer = this.instance.pushConsumer({ group: topic, subscriptions: new Map([[topic, '*']]), onMessage: () => undefined });
+    await consumer.start();
+    await this.until(
+      `${topic} has subscribed`,
+      () => this.subscriptions(),
+      (lines) => lines.some((line) => line.startsWith(topic)),
+    );
+    await consumer.shutdown(60_000);
+    await this.send(topic, ['waiting']);
+  }
+
+  async subscriptions() {
+    const { items } = await this.admin.subscriptions.list();
+    return items.map(({ group, topic, state, lag }) => `${group} is ${state} with ${lag} of ${topic}`).sort();
+  }
+
+  async losses() {
+    const info = await this.admin.cluster.runtimeInfo(this.address);
+    const losses = ['expiredBacklogs', 'unsubscribedTopics'].flatMap((key) => JSON.parse(info.get(key) ?? '[]'));
+    return losses.map(({ kind = 'backlog', topic, count }) => `${kind}: ${count} of ${topic}`).sort();
+  }
+
   async leaveLettersAndTransaction() {
     await this.send('jobs', ['job-0', 'job-1', 'job-2']);
     await this.consume('sorting', 'jobs', 3, { deadLetter: true, reason: 'refused' });
@@ -109,12 +140,17 @@ export async function retentionOf(clone) {
   const write = async (image, signal) => {
     const folder = mkdtempSync(join(tmpdir(), 'capture-'));
     const visit = (hoursAgo, config, work) => Visit.run(core, folder, { atMs: Date.now() - hoursAgo * HOUR, ...config }, work);
-    const lostEnd = await visit(150, {}, (first) => first.leaveBacklog('lost').then(() => first.beginFile()));
+    const lostEnd = await visit(150, {}, async (first) => {
+      await first.leaveBacklog('lost');
+      await first.leaveLetter('forgotten');
+      return first.beginFile();
+    });
     await visit(50, { keepUnconsumedMessages: false }, (second) => second.deletesBefore(lostEnd));
     const lettersEnd = await visit(50, {}, async (third) => {
       await third.leaveLettersAndTransaction();
       const end = await third.beginFile();
       await third.leaveBacklog('kept');
+      await third.leaveSubscription('early');
       await third.beginFile();
       return end;
     });
@@ -126,16 +162,21 @@ export async function retentionOf(clone) {
     });
     if (signal !== 'SIGKILL') cpSync(folder, image, { recursive: true });
     rmSync(folder, { recursive: true });
-    return { format: 12, lettersEnd };
+    return { format: 13, lettersEnd };
   };
   return imagesOf(core, write, observeRetention);
 }
 
 /** Opens the store when it was written, and a day later, when the originals and the file of the backlog have expired. */
-export async function observeRetention(core, folder, { writtenAt, lettersEnd }) {
+export async function observeRetention(core, folder, { format, writtenAt, lettersEnd }) {
   const atFirst = await Visit.run(core, folder, { atMs: writtenAt }, async (visit) => {
     const expired = JSON.parse((await visit.admin.cluster.runtimeInfo(visit.address)).get('expiredBacklogs') ?? '[]');
-    return { ...(await visit.pending()), expired: expired.map(({ group, topic, count }) => `${group} has lost ${count} of ${topic}`) };
+    const found = {
+      ...(await visit.pending()),
+      expired: expired.map(({ group, topic, count }) => `${group} has lost ${count} of ${topic}`),
+    };
+    if (format < 13) return found;
+    return { ...found, losses: await visit.losses(), subscriptions: await visit.subscriptions() };
   });
   const aDayLater = await Visit.run(core, folder, { atMs: writtenAt + 24 * HOUR }, async (visit) => {
     await visit.deletesBefore(lettersEnd);

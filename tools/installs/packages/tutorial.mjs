@@ -40,8 +40,7 @@ export async function createApplication(folder, tarball, { manager, env, checkou
   mkdirSync(folder);
   let cwd = folder;
   const page = pageOf(checkout);
-  // The page of 0.12.0 repeats its commands in a block for pnpm.
-  const commands = partsOf(page)[0].flatMap(({ text }) => (text.startsWith('pnpm ') ? [] : linesOf(text)));
+  const commands = partsOf(page)[0].flatMap(({ text }) => linesOf(text));
   const nestNew = `npm_config_before=${new Date(Date.now() - RELEASE_AGE_MS).toISOString()} ${NEST_NEW}`;
   for (const command of commands) {
     const [, name] = /^(?:cd |npm run package -- \S+ && cd \.\.\/)(\w+)$/.exec(command) ?? [];
@@ -160,9 +159,9 @@ export async function runTutorial(application, tools, collector) {
   const [, blocks] = partsOf(page);
   try {
     for (const { language, text } of blocks) await reader.follow(language, text);
-    // The last command is the rehearsal. The scenario of 0.12.0 has blind spots, which its page explains.
+    // The last command is the rehearsal.
     const { output } = reader.terminals.at(-1);
-    if (tools.checkout === undefined) assert.doesNotMatch(output, /The rehearsal left out/);
+    assert.doesNotMatch(output, /The rehearsal left out/);
     assertNoWarnings(output);
     await reader.follow('sh', 'npm test app.controller');
     await findDeadLetter(reader, page);
