@@ -15,7 +15,6 @@ const DEMO = [
   'test/demo-settings.ci.spec.ts',
   'test/pile-up.long.spec.ts',
   'test/shop.ts',
-  'test/free-port.ts',
   'test/browser',
   'test/interop',
   'test/services',

@@ -11,18 +11,11 @@ import { RemotingClient } from 'rocketmq-core/internal/remoting';
 import { SystemClock } from 'rocketmq-core/internal/runtime';
 import { HeartBeat, SendMessageV2 } from 'rocketmq-core/internal/protocol';
 import { eventually } from 'rocketmq-core/internal/testing';
+import { freeListenPort } from '../../libs/rocketmq-core/testing/free-ports.ts';
 import { choosePorts, classPath, startProxy, startServer, titles, writeConf } from '../kit/contestants.mjs';
 import { highest, medianOf, NO_SLOWER, perItem, rate, serverTable } from '../kit/figures.mjs';
 import { inRotation, methodFlags, methodOf, methodText, serverOptions, warmUpAll } from '../kit/method.mjs';
-import {
-  cpuSecondsWithoutCompilers,
-  freePorts,
-  KEEP_COMPILER_THREADS,
-  launch,
-  printed,
-  residentMib,
-  withChildren,
-} from '../kit/processes.mjs';
+import { cpuSecondsWithoutCompilers, KEEP_COMPILER_THREADS, launch, printed, residentMib, withChildren } from '../kit/processes.mjs';
 import { machine, median, whole } from '../kit/report.mjs';
 import { save } from '../results/save.mjs';
 
@@ -38,7 +31,7 @@ process.on('exit', () => rmSync(home, { recursive: true, force: true, maxRetries
 
 async function start(name) {
   const [folder, ports] = [mkdtempSync(join(home, name)), await choosePorts()];
-  const [namesrvAddr, grpcServerPort] = [`127.0.0.1:${ports.namesrv}`, (await freePorts(8)) + 6];
+  const [namesrvAddr, grpcServerPort] = [`127.0.0.1:${ports.namesrv}`, (await freeListenPort(8)) + 6];
   // A cold JVM would refuse sends that wait for 200 ms.
   const settings = { grpcServerPort, waitTimeMillsInSendQueue: 10_000, osPageCacheBusyTimeOutMills: 10_000 };
   if (options.grpcProcess && name !== 'apache') settings.grpcProcess = true;

@@ -4,7 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { freePorts, KEEP_COMPILER_THREADS, launch } from './processes.mjs';
+import { freeListenPort } from '../../libs/rocketmq-core/testing/free-ports.ts';
+import { KEEP_COMPILER_THREADS, launch } from './processes.mjs';
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '../..');
 const apacheVersion = '5.5.1';
@@ -120,7 +121,7 @@ export function startProxy({ folder, confFiles }, namesrvAddr, grpcServerPort) {
 
 /** Chooses the ports of one contestant for all its starts, because the load program learns them only once. */
 export async function choosePorts() {
-  const first = await freePorts(5);
+  const first = await freeListenPort(5);
   return { namesrv: first, broker: first + 3 };
 }
 

@@ -1,7 +1,6 @@
 // Starts processes and reads their processor time and memory from the operating system.
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { constants } from 'node:os';
 
 const tailMax = 40;
@@ -146,21 +145,4 @@ export function watchMemory(pids) {
     sample();
     return most;
   };
-}
-
-function isFree(port) {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
-}
-
-/** Returns the first of several adjacent free ports, below the range of outgoing ports. */
-export async function freePorts(count) {
-  for (;;) {
-    const first = 20_000 + Math.floor(Math.random() * 490) * 10;
-    const free = await Promise.all(Array.from({ length: count }, (_, at) => isFree(first + at)));
-    if (free.every(Boolean)) return first;
-  }
 }

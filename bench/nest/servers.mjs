@@ -4,9 +4,10 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
+import { freeListenPort } from '../../libs/rocketmq-core/testing/free-ports.ts';
 import { argsOf, choosePorts, properties, root, writeConf } from '../kit/contestants.mjs';
 import { V8_FLAGS } from '../kit/method.mjs';
-import { freePorts, KEEP_COMPILER_THREADS, launch } from '../kit/processes.mjs';
+import { KEEP_COMPILER_THREADS, launch } from '../kit/processes.mjs';
 
 const START_MS = 60_000;
 const HERE = dirname(import.meta.filename);
@@ -61,7 +62,7 @@ async function rocketmq(folder, { clone, flush = 'ASYNC_FLUSH', isSecure = false
 }
 
 async function redis(folder) {
-  const port = await freePorts(1);
+  const port = await freeListenPort();
   const args = ['--port', port, '--bind', '127.0.0.1', '--dir', folder, '--save', '', '--appendonly', 'yes', '--appendfsync', 'everysec'];
   const server = launch('Redis', 'redis-server', args.map(String));
   await listening(port, server);
@@ -69,14 +70,14 @@ async function redis(folder) {
 }
 
 async function nats(folder) {
-  const port = await freePorts(1);
+  const port = await freeListenPort();
   const server = launch('NATS', 'nats-server', ['-a', '127.0.0.1', '-p', String(port), '-l', join(folder, 'log')]);
   await listening(port, server);
   return running(server, port);
 }
 
 async function rabbitmq(folder) {
-  const port = await freePorts(3);
+  const port = await freeListenPort(3);
   writeFileSync(join(folder, 'rabbitmq.conf'), 'loopback_users = none\n');
   writeFileSync(join(folder, 'plugins'), '[].\n');
   const settings = {
@@ -134,7 +135,7 @@ async function createTopics(broker) {
 }
 
 async function kafka(folder) {
-  const port = await freePorts(2);
+  const port = await freeListenPort(2);
   const [client, controller] = [`127.0.0.1:${port}`, `127.0.0.1:${port + 1}`];
   const settings = {
     'process.roles': 'broker,controller',

@@ -7,8 +7,9 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { freeListenPort } from '../../libs/rocketmq-core/testing/free-ports.ts';
 import { apacheProcess, classPath, properties, root } from '../kit/contestants.mjs';
-import { freePorts, launch } from '../kit/processes.mjs';
+import { launch } from '../kit/processes.mjs';
 import { hardware, median, table } from '../kit/report.mjs';
 import { save } from '../results/save.mjs';
 import { labelled } from '../kit/labels.mjs';
@@ -53,7 +54,7 @@ async function until(what, ask) {
 
 /** Both contestants acknowledge under the same condition, and keep their default times. */
 async function planCluster(top) {
-  const first = await freePorts(18);
+  const first = await freeListenPort(18);
   const bases = [first, first + 6, first + 12];
   const [namesrvAddr, controllerAddr] = [0, 1].map((step) => bases.map((base) => `127.0.0.1:${base + step}`).join(';'));
   const machines = bases.map((base, index) => {

@@ -6,8 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { freeListenPort } from '../../libs/rocketmq-core/testing/free-ports.ts';
 import { root } from '../kit/contestants.mjs';
-import { freePorts, launch } from '../kit/processes.mjs';
+import { launch } from '../kit/processes.mjs';
 import { hardware, median, table, whole } from '../kit/report.mjs';
 import { save } from '../results/save.mjs';
 import { labelled } from '../kit/labels.mjs';
@@ -28,7 +29,7 @@ const SEND_PAUSE_MS = 5;
 const PATIENCE_MS = 60_000;
 
 async function planSet(folder) {
-  const first = await freePorts(24);
+  const first = await freeListenPort(24);
   const bases = [first, first + 8, first + 16];
   const [namesrvAddr, controllerAddr] = [0, 1].map((step) => bases.map((base) => `127.0.0.1:${base + step}`).join(';'));
   const machines = bases.map((base, index) => ({

@@ -6,10 +6,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { decodeHARuntimeInfo, GetBrokerClusterInfo, GetBrokerHaStatus } from 'rocketmq-core/internal/protocol';
+import { freeListenPort } from '../../libs/rocketmq-core/testing/free-ports.ts';
 import { usual } from '../kit/contestants.mjs';
 import { Wire } from '../growth/wire.mjs';
 import { startLoad } from '../kit/load.mjs';
-import { cpuSeconds, freePorts, warmUp } from '../kit/processes.mjs';
+import { cpuSeconds, warmUp } from '../kit/processes.mjs';
 import { save } from '../results/save.mjs';
 import { report } from './report.mjs';
 import { modes, portCount, startSet } from './sets.mjs';
@@ -79,7 +80,7 @@ const load = await startLoad(join(data, 'load'), '');
 
 /** Starts a set and warms it up. */
 async function prepare(name, mode) {
-  const place = { folder: join(data, `${name}-${mode}`), firstPort: await freePorts(portCount) };
+  const place = { folder: join(data, `${name}-${mode}`), firstPort: await freeListenPort(portCount) };
   const { nameServer, brokerPorts, startBroker } = startSet(name, mode, place, options);
   const brokers = [];
   const connect = () => load.run('connect', `127.0.0.1:${place.firstPort}`);

@@ -4,12 +4,13 @@ import assert from 'node:assert/strict';
 import { appendFileSync, existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freeListenPort } from '../../libs/rocketmq-core/testing/free-ports.ts';
 import { commitCopy } from '../ci/work-tree.mjs';
 import { run } from './packages/projects.mjs';
-import { freePort, Terminal } from './packages/terminal.mjs';
+import { Terminal } from './packages/terminal.mjs';
 
 const cwd = commitCopy(mkdtempSync(join(tmpdir(), 'nest-cli-')));
-const port = await freePort();
+const port = await freeListenPort();
 const env = { ...process.env, NO_COLOR: '1', HTTP_PORT: String(port), NAMESRV_PORT: '0', BROKER_PORT: '0', GRPC_PORT: '0' };
 const origin = `http://127.0.0.1:${port}`;
 
@@ -17,7 +18,7 @@ const origin = `http://127.0.0.1:${port}`;
 const starts = {
   broker: { flags: `--listenPort 0 --grpcServerPort 0 --managementPort ${port} --storePathRootDir data/store`, pages: ['/healthz'] },
   namesrv: { flags: `--listenPort 0 --managementPort ${port} --kvConfigPath data/kv.json`, pages: ['/healthz'] },
-  console: { flags: `--port ${port} --namesrvAddr 127.0.0.1:${await freePort()}`, pages: ['/'] },
+  console: { flags: `--port ${port} --namesrvAddr 127.0.0.1:${await freeListenPort()}`, pages: ['/'] },
   'sample-order': { flags: '', pages: ['/', '/console/'], entryFolder: 'apps/sample-order/demo' },
 };
 

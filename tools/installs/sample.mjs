@@ -7,10 +7,11 @@ import { cpSync, mkdtempSync, readFileSync, renameSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { freeListenPort } from '../../libs/rocketmq-core/testing/free-ports.ts';
 import { startDatabase } from '../peers/start-database.mjs';
 import { manifest } from '../../scripts/build/tree.mjs';
 import { run } from './packages/projects.mjs';
-import { assertNoWarnings, freePort, Terminal } from './packages/terminal.mjs';
+import { assertNoWarnings, Terminal } from './packages/terminal.mjs';
 
 // The copy would rehearse every fault, which takes minutes. Set REHEARSAL_RUNS=Infinity to let it.
 const env = { REHEARSAL_RUNS: '1', ...process.env, npm_config_prefer_offline: 'true', npm_config_audit: 'false', npm_config_fund: 'false' };
@@ -94,7 +95,8 @@ const checkProduction = ({ cwd, variables, command }, servers, rocketmqCommand) 
 
 async function checkCopy(database, cwd) {
   const npm = (...args) => run('npm', args, { cwd, env });
-  const [server, namesrvPort] = await Promise.all([startDatabase(database), freePort(), npm('install')]);
+  const [server] = await Promise.all([startDatabase(database), npm('install')]);
+  const namesrvPort = await freeListenPort();
   try {
     const servers = { NAMESRV_ADDR: `127.0.0.1:${namesrvPort}`, DATABASE_URL: server.url };
     // In development the copy for PostgreSQL uses PGlite.

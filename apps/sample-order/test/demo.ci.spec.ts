@@ -6,12 +6,12 @@ import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import request from 'supertest';
+import { freeListenPort } from '../../../libs/rocketmq-core/testing/free-ports.js';
 import { hasDemo } from '../demo/demo.module.js';
 import { ShopModule } from '../demo/shop.module.js';
 import { lockFolder } from '../src/database/folder-lock.js';
 import { OrdersRepository } from '../src/orders/orders.repository.js';
 import { OrdersService } from '../src/orders/orders.service.js';
-import { freePort } from './free-port.js';
 import { nextDelivery } from './order-service.js';
 import { startShop, withSettings, type Shop } from './shop.js';
 
@@ -131,7 +131,7 @@ describe('the demonstration page and the console', () => {
     const taken = createServer().listen(0, '127.0.0.1');
     await once(taken, 'listening');
     const { port } = taken.address() as AddressInfo;
-    const env = { DATA_DIR: service.folder, HTTP_PORT: String(port), NAMESRV_PORT: String(await freePort()) };
+    const env = { DATA_DIR: service.folder, HTTP_PORT: String(port), NAMESRV_PORT: String(await freeListenPort()) };
     await expect(startShop(env)).rejects.toMatchObject({ code: 'EADDRINUSE' });
     await once(taken.close(), 'close');
 

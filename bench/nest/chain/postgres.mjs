@@ -4,7 +4,8 @@ import { chownSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
-import { cpuSeconds, freePorts, launch, printed, withChildren } from '../../kit/processes.mjs';
+import { freeListenPort } from '../../../libs/rocketmq-core/testing/free-ports.ts';
+import { cpuSeconds, launch, printed, withChildren } from '../../kit/processes.mjs';
 import { inRounds } from '../../kit/report.mjs';
 import { startApplication } from '../children.mjs';
 
@@ -41,7 +42,7 @@ export async function connect(url, cleanUps) {
 
 /** @returns the port on which the server is `delayMs` away, and the median time that a trivial query takes there */
 export async function routeTo(server, delayMs, cleanUps) {
-  const port = delayMs === 0 ? server.port : await freePorts(1);
+  const port = delayMs === 0 ? server.port : await freeListenPort();
   const proxy = { role: 'proxy', name: 'PostgreSQL', port, serverPort: server.port, delayMs };
   if (delayMs > 0) await startApplication(join(import.meta.dirname, 'delaying-proxy.mjs'), proxy, cleanUps);
   const query = await connect(urlOf(port), cleanUps);
@@ -55,7 +56,7 @@ export async function routeTo(server, delayMs, cleanUps) {
 
 export async function startPostgres(cleanUps, settings) {
   const version = Math.max(...readdirSync(VERSIONS).map(Number));
-  const [bin, folder, port] = [`${VERSIONS}/${version}/bin`, mkdtempSync(join(tmpdir(), 'bench-postgres-')), await freePorts(1)];
+  const [bin, folder, port] = [`${VERSIONS}/${version}/bin`, mkdtempSync(join(tmpdir(), 'bench-postgres-')), await freeListenPort()];
   cleanUps.push(() => rmSync(folder, { recursive: true, force: true }));
   // PostgreSQL refuses to run as root.
   const options = { cwd: folder, ...(process.getuid() === 0 && { uid: idOf('-u'), gid: idOf('-g') }) };

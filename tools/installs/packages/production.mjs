@@ -4,9 +4,10 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
+import { freeListenPort } from '../../../libs/rocketmq-core/testing/free-ports.ts';
 import { withAdditions } from './additions.mjs';
 import { run } from './projects.mjs';
-import { freePort, Terminal, TIMEOUT_MS } from './terminal.mjs';
+import { Terminal, TIMEOUT_MS } from './terminal.mjs';
 import { blocksOf } from './tutorial.mjs';
 
 const blocks = blocksOf(readFileSync('docs/production.md', 'utf8'));
@@ -56,7 +57,12 @@ async function machineIn(home, env) {
 export async function runProduction(shop, tarball, env) {
   writeFiles(shop);
   const home = join(shop, '../home');
-  const [namesrv, broker, management, http] = [await freePort(), await freePort(), await freePort(), await freePort()].map(String);
+  const [namesrv, broker, management, http] = [
+    await freeListenPort(),
+    await freeListenPort(),
+    await freeListenPort(),
+    await freeListenPort(),
+  ].map(String);
   const script = (textOf('sh') + AFTERWARDS)
     .replace('mq.example.com', 'localhost')
     .replace('bindAddress=0.0.0.0', 'bindAddress=127.0.0.1')

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { manifest } from '../../../scripts/build/tree.mjs';
@@ -88,6 +88,8 @@ export async function compile(path, files, { resolution, types = ['node'] } = {}
 }
 
 const SPECS = 'libs/nest-rocketmq/test/contract';
+/** The only file of this repository that the specs import from outside their folder. */
+const FREE_PORTS = 'libs/rocketmq-core/testing/free-ports.ts';
 
 /** Transforms packages for Jest. @param scope of the packages, which are ES modules but loaded by `require` */
 function compiledToCommonjs(scope) {
@@ -111,7 +113,7 @@ const runners = {
     return [...flags, resolve('node_modules/jest/bin/jest.js'), '--rootDir', path, '--config', join(path, 'jest.config.json')];
   },
   vitest: (path, _, vitest) => {
-    const test = { globals: true, testTimeout: 180_000, hookTimeout: 180_000, include: ['contract/*.spec.js'] };
+    const test = { globals: true, testTimeout: 180_000, hookTimeout: 180_000, include: [`${SPECS}/*.spec.js`] };
     writeFileSync(join(path, 'vitest.config.mjs'), `export default { test: ${JSON.stringify(test)} };\n`);
     return [join(vitest, 'node_modules/vitest/vitest.mjs'), 'run', '--root', path];
   },
@@ -121,11 +123,9 @@ const runners = {
 export async function runContract(path, combination, { tarball, vitest }) {
   const { nest, form, runner, resolution, compiled, peers, without = [] } = combination;
   await project(path, { dependencies: { ...nestOf(nest), '@nestjs/testing': nest, ...peers }, type: form }, [tarball]);
-  const files = readdirSync(SPECS)
-    .filter((name) => !without.includes(name))
-    .map((name) => `contract/${name}`);
-  mkdirSync(join(path, 'contract'));
-  for (const file of files) copyFileSync(join(SPECS, '..', file), join(path, file));
+  const names = readdirSync(SPECS).filter((name) => !without.includes(name));
+  const files = [FREE_PORTS, ...names.map((name) => `${SPECS}/${name}`)];
+  for (const file of files) cpSync(file, join(path, file));
   await compile(path, files, { resolution, types: ['node', 'jest'] });
   await run(process.execPath, runners[runner](path, combination, vitest), { cwd: path, env: { ...process.env, FORCE_COLOR: '0' } });
   const installed = manifest(join(path, 'node_modules/@nestjs/core')).version;

@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { freeListenPort } from '../../../libs/rocketmq-core/testing/free-ports.ts';
 import { runFull } from './full.mjs';
 import { emptyProject, nestOf, run } from './projects.mjs';
-import { freePort, Terminal, TIMEOUT_MS } from './terminal.mjs';
+import { Terminal, TIMEOUT_MS } from './terminal.mjs';
 import { environmentWith, toolFolder } from './toolchain.mjs';
 
 export const VERDACCIO = 'verdaccio@6.10.4';
@@ -51,7 +52,7 @@ async function installByName(registry, folder) {
 /** @returns a line for the log */
 export async function runRegistry(folder, release) {
   mkdirSync(folder);
-  const port = await freePort();
+  const port = await freeListenPort();
   const registry = `http://127.0.0.1:${port}/`;
   const verdaccio = await startVerdaccio(folder, port);
   try {

@@ -2,14 +2,15 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { freeListenPort } from '../../../libs/rocketmq-core/testing/free-ports.ts';
 import { manifest } from '../../../scripts/build/tree.mjs';
 import { fetchPage } from './console.mjs';
 import { run } from './projects.mjs';
-import { freePort, Terminal } from './terminal.mjs';
+import { Terminal } from './terminal.mjs';
 
 /** Writes a `broker.conf` with free ports and otherwise default settings into a project. @returns the address of the name server */
 export async function writeSettings(path) {
-  const [namesrvPort, listenPort] = [await freePort(), await freePort()];
+  const [namesrvPort, listenPort] = [await freeListenPort(), await freeListenPort()];
   const settings = { namesrvPort, listenPort, consolePort: 0, managementPort: 0, grpcServerPort: 0, storePathRootDir: 'store' };
   const lines = Object.entries(settings).map((pair) => `${pair.join('=')}\n`);
   writeFileSync(join(path, 'broker.conf'), lines.join(''));

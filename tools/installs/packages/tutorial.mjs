@@ -6,11 +6,12 @@ import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { freeListenPort } from '../../../libs/rocketmq-core/testing/free-ports.ts';
 import { manifest } from '../../../scripts/build/tree.mjs';
 import { withAdditions } from './additions.mjs';
 import { TUTORIAL_VITEST } from '../../versions/combinations.mjs';
 import { run } from './projects.mjs';
-import { assertNoWarnings, freePort, Terminal, TIMEOUT_MS } from './terminal.mjs';
+import { assertNoWarnings, Terminal, TIMEOUT_MS } from './terminal.mjs';
 
 /** Takes the place of the download by `npx` or `pnpm dlx`, which the settings of a machine may forbid. The skills for coding agents are another download. */
 const NEST_NEW = `node "${resolve('node_modules/@nestjs/cli/bin/nest.js')}" new --skip-skills`;
@@ -93,7 +94,7 @@ class Reader {
       const ports = ['namesrv', 'broker', 'console', 'management'].map((name) => `--${name}Port 0`).join(' ');
       this.addresses = JSON.parse(await this.#open(`${command} ${ports} --temporary --json`).shows('"namesrvAddr"'));
     } else if (command === 'npm start') {
-      this.port = await freePort();
+      this.port = await freeListenPort();
       this.shop = this.#open(command, { PORT: String(this.port), NAMESRV_ADDR: this.addresses.namesrvAddr });
     } else if (command.startsWith('curl http://127.0.0.1:3000/')) {
       const answer = await run('sh', ['-c', command.replace(':3000', `:${this.port}`)], { cwd, env });

@@ -45,7 +45,7 @@ async function start(config: Partial<NamesrvConfig>, files: FileSystem = new Mem
 }
 
 async function peersOf(count: number): Promise<string> {
-  const ports = await Promise.all(Array.from({ length: count }, freeListenPort));
+  const ports = await Promise.all(Array.from({ length: count }, () => freeListenPort()));
   return ports.map((port, i) => `n${i}-127.0.0.1:${port}`).join(';');
 }
 

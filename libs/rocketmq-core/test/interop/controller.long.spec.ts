@@ -14,7 +14,7 @@ afterEach(async () => {
 });
 
 async function startControllers(): Promise<NameServer[]> {
-  const ports = await Promise.all([0, 1, 2].map(freeListenPort));
+  const ports = await Promise.all([0, 1, 2].map(() => freeListenPort()));
   const controllerDLegerPeers = ports.map((port, i) => `n${i}-127.0.0.1:${port}`).join(';');
   const config = { listenPort: 0, enableControllerInNamesrv: true, controllerDLegerPeers, controllerStorePath: '/state' };
   const group = ports.map(

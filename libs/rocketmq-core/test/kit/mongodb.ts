@@ -36,7 +36,7 @@ export class MongoDb {
   }
 
   static async startUninitiated(members: Members = 1): Promise<MongoDb> {
-    const ports = await Promise.all(Array.from({ length: members === 3 ? 3 : 1 }, freeListenPort));
+    const ports = await Promise.all(Array.from({ length: members === 3 ? 3 : 1 }, () => freeListenPort()));
     const mongo = new MongoDb(ports, members !== 'standalone', await mkdtemp(join(tmpdir(), 'mongodb-')));
     await mongo.launch();
     return mongo;
