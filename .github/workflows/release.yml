@@ -15,7 +15,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        gate: [release, weekly]
+        arguments:
+          - --release
+          - --weekly long
+          - --weekly services site
+          - --weekly interop browser specs
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
@@ -31,7 +35,7 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: bash .ci/run --${{ matrix.gate }}
+      - run: bash .ci/run ${{ matrix.arguments }}
 
   release:
     needs: [ci, gates]

@@ -14,8 +14,10 @@ jobs:
       fail-fast: false
       matrix:
         arguments:
-          # Runs the specs that neither CI nor the release check runs.
-          - --weekly
+          # These run the tests that neither CI nor the release check runs.
+          - --weekly long
+          - --weekly services site
+          - --weekly interop browser specs
           # Notices when a new release of Nest or of another library breaks the packages, although nothing has changed in this repository.
           - --release newest
     runs-on: ubuntu-latest

@@ -1,4 +1,4 @@
-// `npm run test:long` does not find this file. For its further cases, run `TEST_SIZE=long npm run jest -- --selectProjects site` after the step `site`.
+// `npm run test:long` does not find this file. `bash .ci/run --weekly site` runs its further cases.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
