@@ -151,9 +151,16 @@ export class Search {
   }
 
   private async runAttempt(at: number, attempt: Attempt): Promise<void> {
+    for (const earlier of this.caseAt(at).attempts) this.running.delete(earlier);
     this.running.add(attempt);
     void attempt.stuck.fired.then(() => this.running.delete(attempt));
-    await attempt.run(this.caseAt(at).steps).finally(() => this.running.delete(attempt));
+    try {
+      await attempt.run(this.caseAt(at).steps);
+    } catch (error) {
+      // An attempt that has returned is still committing. A time limit that expired now would fail its caller, although it has effects.
+      this.running.delete(attempt);
+      throw error;
+    }
   }
 
   private release(attempt: Attempt | undefined, hasFailed: boolean): void {
