@@ -21,6 +21,8 @@ export interface OutboxRow {
   readonly keys: readonly string[];
   readonly error: string;
   readonly failedAt: number;
+  /** Set if the message is held back, because its transaction may have been rolled back. */
+  readonly isDoubtful?: boolean;
 }
 
 /** The failed messages of the application in which the console is mounted, as far as the viewer may read their topics. */

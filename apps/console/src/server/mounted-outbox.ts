@@ -5,6 +5,7 @@ interface FailedMessage {
   readonly attributes: { readonly keys?: readonly string[] };
   readonly error: string;
   readonly failedAt: Date;
+  readonly isDoubtful?: boolean;
 }
 
 /** An outbox of the application in which the console is mounted. `OutboxRepairs` of nest-rocketmq implements it. */

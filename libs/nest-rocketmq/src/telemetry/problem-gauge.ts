@@ -1,4 +1,5 @@
 import type { ApplicationProblem } from 'rocketmq-core/client';
+import { isAdvisory } from '../supervision/advisory-problems.js';
 import { CONNECTION_NAME, Messaging, PREFIX } from './messaging-attributes.js';
 import { METER, type GaugeCallback, type MetricsApi } from './metrics-api.js';
 
@@ -26,7 +27,7 @@ export function problemCounter(connection: MeasuredConnection): () => Promise<re
   return async () => {
     const { problems } = await connection.problems.read();
     for (const count of counts.values()) count.value = 0;
-    for (const { kind, group = '' } of problems) add(kind, group, 1);
+    for (const problem of problems) if (!isAdvisory(problem)) add(problem.kind, problem.group ?? '', 1);
     return [...counts.values()];
   };
 }

@@ -32,9 +32,9 @@ async function readPage(outboxes: readonly MountedOutbox[], cursor: string): Pro
   for (const [number, outbox] of [...outboxes.entries()].slice(first)) {
     if (rows.length === PAGE_SIZE) return { rows, next: String(number) };
     const { messages, next } = await outbox.list(PAGE_SIZE - rows.length, number === first ? after : undefined).catch(refuse);
-    for (const { id, topic, shardingKey, attributes, error, failedAt } of messages) {
+    for (const { id, topic, shardingKey, attributes, error, failedAt, isDoubtful } of messages) {
       const keys = [...new Set([attributes.keys ?? [], shardingKey ?? []].flat())];
-      rows.push({ id, topic, keys, error, failedAt: failedAt.getTime() });
+      rows.push({ id, topic, keys, error, failedAt: failedAt.getTime(), ...(isDoubtful === true && { isDoubtful }) });
     }
     if (next !== undefined) return { rows, next: `${number}:${next}` };
   }

@@ -17,6 +17,7 @@ const problems = new Map(
     'outbox-failed': 'Broker 拒绝了本地消息表中的消息。请排除原因后重试这些消息，或丢弃它们。',
     'outbox-retrying': '本地消息表中的消息发送失败，正在重试。请检查 Broker 是否在运行并接受消息。',
     'outbox-waiting': '有消息等待转发超过一分钟。请确认至少有一个进程在运行转发任务。',
+    'outbox-doubtful': '无法确定这些消息的事务是否已提交。请重试内容属实的消息，并丢弃其余消息。',
     'outbox-unknown': '统计本地消息表失败或超时。请检查数据库。',
     'timers-overdue': '有定时器已到期超过一分钟。请确认有进程在运行转发任务，且没有未结束的事务修改过它们。',
     'outbox-stranded': '这些消息是为另一个 NameServer 地址写入的，不会被转发。请按原文的说明处理它们。',

@@ -1,11 +1,14 @@
 import { isSendFailed, type Clock, type Logger, type Timer } from 'rocketmq-core/client';
+import { AwaitedBatches } from './awaited-batches.js';
+import type { AwaitedRows } from './awaited-rows.js';
 import type { BatchResult } from './due-batches.js';
 import { BATCH_BYTES, type WaitingRanges } from './outbox-store.js';
 import type { LoadedEntry, OutboxEntry, RelayRows } from './relay-store.js';
 import type { RetryPolicy, Verdict } from './retry-policy.js';
 import { RouteStates, type Route } from './route-states.js';
 import { byKey, groupBy, type RelayTransport, type RowSender } from './row-sender.js';
-import { ScanSchedule } from './scan-schedule.js';
+import { ScanSchedule, type Selection } from './scan-schedule.js';
+import type { Accepts } from './table-reader.js';
 
 /** How long a batch waits for its sends, and for its probes. A later batch records the results of those that take longer. */
 const SEND_WAIT_MS = 500;
@@ -35,6 +38,7 @@ interface RoutedParts {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly batchSize: number;
+  readonly awaited: Pick<AwaitedRows, 'positions' | 'forget'> | undefined;
   /** Requests another batch. */
   readonly wake: () => void;
 }
@@ -43,6 +47,7 @@ interface RoutedParts {
 export class RoutedBatches {
   schedule: ScanSchedule;
   private readonly routes: RouteStates;
+  private readonly awaited: AwaitedBatches | undefined;
   /** The first row of each request whose result has not been collected, by id. */
   private readonly pending = new Map<string, { readonly send: Send; renewAtMs: number }>();
   /** The routes that have not answered an earlier batch, each with the first position that waits for it. */
@@ -56,8 +61,9 @@ export class RoutedBatches {
   private prompted = new Set<string | undefined>();
 
   constructor(private readonly parts: RoutedParts) {
-    const { clock, batchSize, transport } = parts;
+    const { clock, batchSize, transport, awaited } = parts;
     this.schedule = new ScanSchedule(clock, batchSize);
+    this.awaited = awaited && new AwaitedBatches(awaited, clock, batchSize);
     this.routes = new RouteStates({
       ...parts,
       brokersOf: (topic, key) => transport.brokersOf?.(topic, key) ?? [],
@@ -73,7 +79,7 @@ export class RoutedBatches {
     const current = this.guard();
     await current(this.saveEarlier(rows));
     const plans = new Map<string, Plan>();
-    const selection = await current(this.schedule.select(rows, (entry, isFirst) => this.plan(entry, isFirst, plans)));
+    const selection = await current(this.select(rows, (entry, isFirst) => this.plan(entry, isFirst, plans)));
     const sends = await current(this.load(rows, selection.taken, plans));
     await current(this.sendAll(sends, lease));
     // A send of an earlier batch may have ended meanwhile, but its row is not loaded.
@@ -135,6 +141,12 @@ export class RoutedBatches {
       if (schedule !== this.schedule) throw new Error('the transaction of the outbox relay has ended');
       return result;
     };
+  }
+
+  private async select(rows: RelayRows, accepts: Accepts): Promise<Selection> {
+    const { schedule } = this;
+    const ofAwaitedKeys = schedule.hasBacklog ? await this.awaited?.select(rows, accepts) : undefined;
+    return ofAwaitedKeys ?? schedule.select(rows, accepts);
   }
 
   /** @returns whether the row belongs in the batch */

@@ -41,6 +41,11 @@ export class ScanSchedule {
     this.front = new TableReader(batchSize);
   }
 
+  /** Whether the last batch has not reached the end of the table. */
+  get hasBacklog(): boolean {
+    return this.front.isInPass || this.sweep !== undefined;
+  }
+
   /** Reports that skipped rows from this position on can now be sent. */
   revisit(position: number): void {
     this.revisitFrom = Math.min(this.revisitFrom, position);

@@ -9,6 +9,10 @@ import {
   type RocketMQDatabase,
   type RocketMQTemplate,
 } from '../../../src/index.js';
+import { Destinations } from '../../../src/database/outbox/destinations.js';
+import { limitHeldMessages } from '../../../src/database/outbox/held-limit.js';
+import type { WithRows } from '../../../src/database/outbox/outbox-store.js';
+import { RocketMQHealthIndicator } from '../../../src/health/index.js';
 import { signal } from '../../kit/listening.js';
 
 /** One way to open a transaction with the library. */
@@ -134,6 +138,39 @@ export function applicationTransactions(start: () => Promise<ApplicationTransact
       const { messages } = await app.get<RocketMQOutbox<unknown>>(RocketMQOutbox).listFailed();
       expect(messages.map(({ isDoubtful }) => isDoubtful)).toEqual(ways.flatMap(({ isManual }) => (isManual ? [] : true)));
       expect(await published()).toEqual(ways.map(() => 2));
+    });
+
+    it('lists a held message as a problem without degrading the health, and deletes only the oldest beyond the limit of its topic', async () => {
+      const { app, database, template, topic } = await start();
+      const ended = signal();
+      let late: Promise<unknown> = Promise.resolve();
+      const sendLate = async () => {
+        await ended.fired;
+        for (const id of ['a', 'b', 'c']) await template.send(topic, 1, { keys: id });
+        await template.send(`${topic}-other`, 1, { keys: 'd' });
+      };
+      const work = () => {
+        late = sendLate();
+        return decline();
+      };
+      await expect(database.transaction(work)).rejects.toBe(declined);
+      ended.fire();
+      await late;
+
+      const connection = app.get(RocketMQConnection);
+      expect(await connection.problems.reportFor('any')).toEqual([
+        { kind: 'outbox-doubtful', text: expect.stringContaining('(count: 4)') },
+      ]);
+      expect((await app.get(RocketMQHealthIndicator).check()).rocketmq).toMatchObject({ status: 'up', outbox: { doubtful: 4 } });
+
+      const outbox = app.get<RocketMQOutbox<unknown>>(RocketMQOutbox);
+      const { withRows } = outbox as unknown as { withRows: WithRows };
+      const reports: unknown[] = [];
+      const logger = { log: (level: string, _: string, fields?: object) => void reports.push({ level, ...fields }) };
+      await limitHeldMessages({ withRows, scope: new Destinations(connection).scope, logger, signal: connection.stores.shutdown }, 1);
+      const { messages } = await outbox.listFailed();
+      expect(messages.flatMap(({ attributes }) => attributes.keys)).toEqual(['c', 'd']);
+      expect(reports).toEqual([{ level: 'error', topic, count: 2 }]);
     });
 
     it('does not withdraw the sends of code that starts together with it, or of an independent transaction inside it', async () => {

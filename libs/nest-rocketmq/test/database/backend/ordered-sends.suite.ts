@@ -107,6 +107,28 @@ export function orderedSends(stage: Stage, { module, inApplicationTransaction, d
       expect(await published(2)).toEqual([1, 2]);
     });
 
+    it.each(['this', 'another'])(
+      'does not wait for a backlog of other keys while %s process relays, which keeps moving',
+      async (relaying) => {
+        const { testing, topic, nextTopic } = stage;
+        const importer = await start();
+        const backlog = Array.from({ length: 5000 }, () => 0);
+        await importer.database.transaction(() => importer.template.sendBatch(nextTopic, backlog));
+        await importer.place(1);
+        await importer.database.transaction(() => importer.template.send(nextTopic, 1, KEY));
+        await importer.place(2);
+        const relay = await start({ relay: { batchSize: 1 } });
+        const sender = relaying === 'this' ? relay : importer;
+        await sender.send(3);
+        const imported = (await testing.published(nextTopic)).map(({ payload }) => payload);
+        expect((await testing.published(topic)).map(({ payload }) => payload)).toEqual([1, 2, 3]);
+        expect(imported).toContain(1);
+        expect(imported.length).toBeLessThan(backlog.length);
+        await eventually(async () => (await testing.published(nextTopic)).length > imported.length);
+        expect(relay.warnings).toEqual([]);
+      },
+    );
+
     it('waits for the outbox if it is a request or a transactional message, and fails when its time is up', async () => {
       const { app, template, database, place } = await start();
       const { topic } = stage;

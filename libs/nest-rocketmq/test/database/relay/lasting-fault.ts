@@ -17,6 +17,7 @@ interface Scenario {
   /** Whether batches are rolled back, and responses are lost, at random. */
   readonly isRough?: boolean;
   readonly hidesWriters?: boolean;
+  readonly hasWaitingSends?: boolean;
 }
 
 interface Added {
@@ -119,7 +120,11 @@ export class LastingFault {
     const logger = { log: (level: string) => void (this.counts.warnings += level === 'warn' ? 1 : 0) };
     const store = this.table.store(isCustom);
     const options = { batchSize: 30 + this.random.below(170) };
-    const relay = new OutboxRelay({ store, transport, logger, clock: this.clock, options });
+    // Sends wait for the last rows of some keys, which therefore leave out of turn.
+    const lastOfKeys = () => new Map([...this.table.rows.values()].map(({ message, position }) => [message.orderingKey, position]));
+    const positions = () => [...lastOfKeys()].flatMap(([key, position]) => (Number(key) < KEYS / 2 ? position : []));
+    const awaited = this.scenario.hasWaitingSends === true ? { positions, forget: () => undefined } : undefined;
+    const relay = new OutboxRelay({ store, transport, logger, clock: this.clock, options, awaited });
     relay.start();
     return { relay, store };
   }

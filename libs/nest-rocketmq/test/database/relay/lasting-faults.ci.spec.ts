@@ -27,6 +27,11 @@ describe.each(FAULTS)('two relays beside %s', (fault) => {
     const customStores = (seed + FAULTS.indexOf(fault)) % 2;
     expect({ seed, ...(await new LastingFault({ fault, seed, customStores, isRough: true }).run()) }).toMatchObject({ seed, ...SAFE });
   });
+
+  search('keep the order of each key, and send nothing twice, while awaited keys leave out of turn', async (seed) => {
+    const result = await new LastingFault({ fault, seed, hasWaitingSends: true }).run();
+    expect({ seed, ...result }).toMatchObject({ seed, ...SAFE, duplicates: 0 });
+  });
 });
 
 describe('the search', () => {

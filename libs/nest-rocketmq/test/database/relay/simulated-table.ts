@@ -12,6 +12,16 @@ interface Row {
 
 const ROUND_TRIP_MS = 6;
 
+/** The first row of each key that has a row at one of the positions, then the second of each, and so on. */
+function byTurns(rows: readonly Row[], positions: readonly number[]): Row[] {
+  const keys = new Set(rows.filter(({ position }) => positions.includes(position)).map(({ message }) => message.orderingKey));
+  keys.delete(undefined);
+  const ofKeys = rows.filter(({ message }) => keys.has(message.orderingKey));
+  const groups = [...Map.groupBy(ofKeys, ({ message }) => message.orderingKey).values()];
+  const turns = groups.flatMap((group) => group.map((row, turn) => ({ row, turn })));
+  return turns.sort((a, b) => a.turn - b.turn || a.row.position - b.row.position).map(({ row }) => row);
+}
+
 /** An outbox table with transactions, whose statements take simulated time. */
 export class SimulatedTable {
   readonly rows = new Map<string, Row>();
@@ -83,6 +93,7 @@ export class SimulatedTable {
           const found = visible(Math.max(after, floor));
           return { entries: found.slice(0, limit).map(read), last: found.at(-1)?.position ?? 0, epoch: String(this.failovers) };
         }),
+      scanKeys: (positions, limit) => this.statement(() => byTurns(visible(0), positions).slice(0, limit).map(read)),
       load: (entries) =>
         Promise.resolve(
           entries

@@ -8,6 +8,7 @@ import { typeOrm } from '../database/libraries.js';
 import { World } from '../database/world.js';
 import { useServer } from './atomicity.suite.js';
 import { searchApplicationTransactions } from './application-search.js';
+import { searchOwnershipIn } from './ownership.suite.js';
 
 const SEEDS_MAX = 10;
 const { prototype } = ApplicationTransaction;
@@ -36,5 +37,15 @@ describe('the search in transactions of the library alone', () => {
       violations = await searchApplicationTransactions(world, seed);
     }
     expect(violations.join()).toContain('but found');
+  });
+
+  it('finds that the rollback of a job holds back the message of its caller', async () => {
+    jest.spyOn(prototype, 'noteOwner').mockReturnValue(undefined);
+    let violations: string[] = [];
+    for (let seed = 1; seed <= SEEDS_MAX && violations.length === 0; seed += 1) {
+      if (seed > 1) await world.renew();
+      violations = await searchOwnershipIn(world, running.rival, 'typeOrm', seed);
+    }
+    expect(violations.join()).toContain('caller is held back wrongly');
   });
 });

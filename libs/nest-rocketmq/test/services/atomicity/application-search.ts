@@ -1,6 +1,5 @@
 // Runs generated programs side by side in transactions that the application opens with its library alone. Whatever a rollback has not undone must
 // exist exactly once, the messages of a key in the order of their calls, and nothing else.
-import { setImmediate } from 'node:timers/promises';
 import { fc } from '../../../../rocketmq-core/test/kit/fast-check.js';
 import { signal } from '../../kit/listening.js';
 import { insert, type Begin } from '../database/ordinary-code.js';
@@ -113,8 +112,6 @@ export async function searchApplicationTransactions(world: World, seed: number):
   }));
   const waiting = [...cases];
   const work = async () => {
-    // Like requests, the workers do not share a context, in which the transaction of one would put the sends of another in doubt.
-    await setImmediate();
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift())
       next.expected = await next.program.run(next.body, next.begin);
   };

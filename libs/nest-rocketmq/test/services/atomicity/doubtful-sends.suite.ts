@@ -3,8 +3,6 @@ import { setImmediate } from 'node:timers/promises';
 import { eventually } from 'rocketmq-core/internal/testing';
 import type { DataSource } from 'typeorm';
 import { applicationScopes } from '../../../src/connection/send-scope.js';
-import { TransactionRunner } from '../../../src/database/sql/runner/transaction-runner.js';
-import { OutboxTable } from '../../../src/database/sql/tables/outbox-table.js';
 import { RocketMQTesting } from '../../../testing/index.js';
 import { insert, type Begin } from '../database/ordinary-code.js';
 import { numbers, Service } from '../database/service.js';
@@ -67,7 +65,7 @@ export function doubtfulSends(world: World): void {
     expect(withdrawn.reduce((sum, count) => sum + count)).toBe(2);
   });
 
-  it('stores the messages of a job under a lock at once, and leaves them to an operator after its rollback, for seven days', async () => {
+  it('stores the messages of a job under a lock at once, and leaves them to an operator after its rollback, however long that takes', async () => {
     const { outbox, send, published, held, health, warnings, withdrawn } = await start(world);
     await declining(callback(), async (run) => {
       await run(insert('lock'));
@@ -75,23 +73,18 @@ export function doubtfulSends(world: World): void {
         await source()
           .query(insert(String(id)))
           .then(() => send(id));
-      expect(await held()).toHaveLength(2);
+      expect([await world.count('rocketmq_outbox'), await held()]).toEqual([2, []]);
     });
+    expect(await held()).toHaveLength(2);
     expect([await published(), withdrawn, warnings]).toEqual([[], [], [expect.stringContaining('database.outside()')]]);
     expect(await health()).toMatchObject({ status: 'up', outbox: { failed: 0, doubtful: 2 } });
     const [first] = await held();
     expect(first?.isDoubtful).toBe(true);
     await outbox.retryFailed([first!.id]);
     await eventually(async () => (await world.published()).join() === '1');
-    const table = new OutboxTable(new TransactionRunner(world.library.adapter), 'rocketmq_outbox');
-    for (const [days, left] of [
-      [6, 1],
-      [2, 0],
-    ] as const) {
-      await world.execute(`UPDATE rocketmq_outbox SET failed_at = failed_at - INTERVAL '${days}' DAY`);
-      await table.purge();
-      expect(await held()).toHaveLength(left);
-    }
+    await world.execute(`UPDATE rocketmq_outbox SET failed_at = failed_at - INTERVAL '90' DAY`);
+    await world.testing.advance(600_000);
+    expect(await held()).toHaveLength(1);
   });
 
   it("holds back a send after the rollback of the module's transaction, and withdraws one that the rollback overtakes", async () => {
@@ -113,13 +106,13 @@ export function doubtfulSends(world: World): void {
   });
 
   it('sends doubtful messages in order with the commit, even if they have not fitted into memory, and removes their copies', async () => {
-    const { template, published, held, warnings } = await start(world);
+    const { template, published, warnings } = await start(world);
     await callback()(async () => {
       await source().query(insert('elsewhere'));
       for (const at of numbers(6)) await template.send(world.topic, [at, 'x'.repeat(1 << 20)], { shardingKey: 'k' });
     });
     expect((await published()).map((payload) => (payload as unknown as number[])[0])).toEqual(numbers(6));
-    await eventually(async () => (await held()).length === 0);
+    await eventually(async () => (await world.count('rocketmq_outbox')) === 0);
     expect(warnings).toEqual([]);
   });
 
@@ -135,11 +128,11 @@ export function doubtfulSends(world: World): void {
               .join(' UNION ALL '),
           );
           for await (const { at } of rows as AsyncIterable<{ at: unknown }>) await send([Number(at), 'x'.repeat(1 << 20)]);
-          expect(await held()).toHaveLength(4);
+          expect([await world.count('rocketmq_outbox'), await held()]).toEqual([4, []]);
           if (!isCommitted) throw refusal;
         });
         await streaming.catch((error: Error) => error === refusal || Promise.reject(error));
-        await eventually(async () => (await held()).length === 0);
+        await eventually(async () => (await world.count('rocketmq_outbox')) === 0);
         expect([(await published()).map((payload) => (payload as unknown as number[])[0]), warnings]).toEqual([
           isCommitted ? numbers(6) : [],
           [],

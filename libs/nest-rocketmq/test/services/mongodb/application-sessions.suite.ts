@@ -72,7 +72,7 @@ export function applicationSessions(world: MongoWorld): void {
       await world.published();
       const second = await world.start({ adapter: mongooseAdapter(connection) });
       const ways: Way[] = [
-        (work) => client.withSession((session) => session.withTransaction(() => work(writeIn(session)))),
+        { open: (work) => client.withSession((session) => session.withTransaction(() => work(writeIn(session)))), kind: 'callback' },
         inHelper(() => {
           const session = client.startSession();
           session.startTransaction();

@@ -67,6 +67,9 @@ function Entry({ row }: { row: OutboxRow }) {
 export default function OutboxRows({ rows }: { rows: readonly OutboxRow[] }) {
   const { t } = useI18n();
   if (rows.length === 0) return <div className="empty">{t.outbox.empty}</div>;
+  // A message that is held back may announce work that was rolled back, so it needs a decision of its own.
+  const rejected = rows.filter(({ isDoubtful }) => isDoubtful !== true);
+  const label = rejected.length === rows.length ? t.outbox.retryAll : t.outbox.retryRejected;
   return (
     <>
       <ul className="incidents scrolling" aria-label={t.outbox.title} tabIndex={0}>
@@ -74,7 +77,7 @@ export default function OutboxRows({ rows }: { rows: readonly OutboxRow[] }) {
           <Entry key={row.id} row={row} />
         ))}
       </ul>
-      <div className="panel-footer">{rows.length > 1 && <Retry rows={rows} label={t.outbox.retryAll} />}</div>
+      <div className="panel-footer">{rejected.length > 1 && <Retry rows={rejected} label={label} />}</div>
     </>
   );
 }

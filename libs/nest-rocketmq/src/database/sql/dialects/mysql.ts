@@ -4,7 +4,7 @@ import { keys } from './mysql-keys.js';
 import { outbox, sent } from './mysql-outbox.js';
 import { sessions } from './mysql-sessions.js';
 import { timers } from './mysql-timers.js';
-import { asciiOf, expiringTable, hasInserted, IN_MICROS, limitIdleTime, micros, purgeOf } from './mysql-sql.js';
+import { asciiOf, expiringTable, hasInserted, IN_MICROS, limitIdleTime, micros, NOW, purgeOf } from './mysql-sql.js';
 
 function log(table: string): LogSql {
   const stateOf = async (query: Query, id: string) => {
@@ -26,7 +26,7 @@ function log(table: string): LogSql {
     decide: async (query, { id, topic, state, ttlMs }) =>
       hasInserted(await query(insert, [Buffer.from(id), Buffer.from(topic), state, micros(ttlMs)])) ? state : stateOf(query, id),
     stateOf,
-    ...topicsOfLog(table),
+    ...topicsOfLog(table, NOW),
   };
 }
 
