@@ -47,8 +47,8 @@ export function inHelper(begin: () => Promise<{ readonly write: Write; end(isCom
   return { open, kind: 'in helper' };
 }
 
-/** With `caller`, the code that has started the program sends while the transaction is open. */
-const FORMS = ['plain', 'send first', 'service', 'unawaited', 'parallel', 'elsewhere', 'late', 'caller', 'caller'] as const;
+/** With `caller`, the code that has started the program sends while the transaction is open. It also does so at the end of each block. */
+const FORMS = ['plain', 'send first', 'service', 'unawaited', 'parallel', 'elsewhere', 'late', 'caller'] as const;
 const STARTS = ['request', 'loop', 'event bus', 'unawaited call'] as const;
 
 type Form = (typeof FORMS)[number];
@@ -150,6 +150,7 @@ class Program {
         if (typeof step === 'string') await this.step(step, place);
         else if (nested !== undefined) await this.nest(step, place, nested);
       }
+      await this.letCallerSend();
       if (fails) throw declined;
     };
     await open(work).catch((error: Error) => error === declined || Promise.reject(error));
