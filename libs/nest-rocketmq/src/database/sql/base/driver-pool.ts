@@ -44,6 +44,11 @@ export interface SessionActivity {
   readonly waitsForLock: boolean;
 }
 
+/** A session that waits for a lock, with one of the sessions that it waits for. */
+export interface LockWait extends Pick<SessionIdentity, 'id' | 'since'> {
+  readonly holder: string;
+}
+
 interface Orphan extends SessionIdentity {
   /** Whether a pooler has lent the session for only one transaction. */
   readonly isBorrowed: boolean;
@@ -62,6 +67,8 @@ export interface SessionSql {
   isBalanced?(ask: Ask): PromiseLike<boolean>;
   /** Lists the other sessions that are working on a statement, or whose state is hidden. */
   working(ask: Ask): Promise<SessionActivity[]>;
+  /** In MySQL, this one needs the privilege to see InnoDB's transactions, and rejects without it. */
+  lockWaits(ask: Ask): Promise<readonly LockWait[]>;
   /** Cancels the running statement. The caller has checked the server. */
   cancel(ask: Ask, session: SessionIdentity): Promise<void>;
   /** Ends the session if it is provably still the orphan. The caller has checked the server. */

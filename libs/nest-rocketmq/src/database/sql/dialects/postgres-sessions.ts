@@ -1,5 +1,5 @@
 import { rowsOf } from '../base/database-adapter.js';
-import type { SessionIdentity, SessionSql } from '../base/driver-pool.js';
+import type { LockWait, SessionIdentity, SessionSql } from '../base/driver-pool.js';
 
 /** A number, because the text of a timestamp depends on the settings of a session. */
 const microsOf = (time: string) => `(extract(epoch FROM ${time}) * 1000000)::bigint`;
@@ -10,6 +10,9 @@ const IDENTIFY = `SELECT pg_backend_pid()::text AS id, ${microsOf('pg_postmaster
 const WORKING = `SELECT pid::text AS id, wait_event_type AS waits, (extract(epoch FROM clock_timestamp() - query_start) * 1000)::text AS running_ms
   FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() AND usesysid IS NOT NULL
   AND coalesce(state, '') NOT LIKE 'idle%' AND wait_event_type IS DISTINCT FROM 'Client'`;
+
+const LOCK_WAITS = `SELECT pid::text AS id, ${microsOf('xact_start')}::text AS since, unnest(pg_blocking_pids(pid))::text AS holder
+  FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`;
 
 const sessionOf = ({ id }: SessionIdentity) => `FROM pg_stat_activity WHERE pid = ${BigInt(id)}`;
 const isInItsTransaction = ({ since }: SessionIdentity) => `${microsOf('xact_start')} = ${BigInt(since)}`;
@@ -29,6 +32,7 @@ export const sessions: SessionSql = {
     const rows = rowsOf<{ id: string; waits: string | null; running_ms: string | null }>(await ask(WORKING));
     return rows.map(({ id, waits, running_ms: ms }) => ({ id, runningMs: Number(ms ?? Infinity), waitsForLock: waits === 'Lock' }));
   },
+  lockWaits: async (ask) => rowsOf<LockWait>(await ask(LOCK_WAITS)),
   async cancel(ask, session) {
     await ask(`SELECT pg_cancel_backend(pid) ${sessionOf(session)} AND ${isInItsTransaction(session)}`);
   },

@@ -27,6 +27,7 @@ async function scene() {
     identify: async (ask) => ({ id: String(await ask('')), server: server.name, since: '' }),
     isBalanced: () => Promise.resolve(server.isBalanced),
     working: () => Promise.resolve(server.working.map((id) => ({ id, runningMs: 0, waitsForLock: true }))),
+    lockWaits: () => Promise.resolve([]),
     cancel: (_, { id }) => Promise.resolve(void events.push(`cancelled ${id}`)),
     end: (_, { id }) => Promise.resolve(void events.push(`ended ${id}`)),
   };
