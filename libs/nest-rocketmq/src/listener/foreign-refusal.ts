@@ -1,6 +1,7 @@
 // A method can refuse a message in a form that is no outcome: as a listener of the client or of Java does, or with a `Retry` or `Reject` that has
 // lost its brand in a worker thread, in `@TransformInstanceToPlain()` or in JSON. Taking that for an ordinary result would acknowledge the message.
 import type { CallRecord } from './call-record.js';
+import { withNestedRefusals } from './nested-refusal.js';
 import { Ack, CLONE_MARK, isOutcome, isReturnedError, Reject, Retry, type Outcome, type RetryOptions } from './outcome.js';
 
 type Fields = RetryOptions & { readonly reason?: string } & Readonly<Record<string, unknown>>;
@@ -42,10 +43,11 @@ function refusalIn(value: unknown, isReply: boolean): Outcome | undefined {
 
 /**
  * Turns such refusals into outcomes. The reply to a request may have any form, so there only a clone counts.
- * @param result of a method, which for a batch may be a list
+ * @param returned the result of a method, which for a batch may be a list
  */
-export function withForeignRefusals(result: unknown, { response, payloads }: Pick<CallRecord, 'response' | 'payloads'>): unknown {
-  if (result === undefined) return result;
+export function withForeignRefusals(returned: unknown, { response, payloads }: Pick<CallRecord, 'response' | 'payloads'>): unknown {
+  if (returned === undefined) return returned;
+  const result = withNestedRefusals(returned, payloads !== undefined);
   const refusal = refusalIn(result, response !== undefined);
   if (refusal !== undefined || payloads === undefined) return refusal ?? result;
   if (Array.isArray(result)) return result.some(listedRefusal) ? result.map((one: unknown) => listedRefusal(one) ?? one) : result;

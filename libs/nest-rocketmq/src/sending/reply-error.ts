@@ -3,7 +3,7 @@ import { RpcException } from '../compat/microservices.js';
 import type { ReplyMessage } from 'rocketmq-core/client';
 import { AlreadyHandledError, isError, RequestConflictError } from '../common/errors.js';
 import type { CallState } from '../listener/call-state.js';
-import { isOfHttpClient, plainErrorOf } from '../topics/json-errors.js';
+import { isOfHttpClient, plainErrorOf, type NestException } from '../topics/json-errors.js';
 import { queryErrorText, withoutQuotedValues } from '../common/query-errors.js';
 
 /** This property marks a reply with an error instead of a result. Clients in other languages see an ordinary reply. */
@@ -71,13 +71,6 @@ function parsed(body: Buffer): object | string {
   } catch {
     return text;
   }
-}
-
-/** The exceptions of Nest, recognized by their methods: another copy of Nest has other classes. */
-interface NestException {
-  getError?(): unknown;
-  getStatus?(): number;
-  getResponse?(): unknown;
 }
 
 /**

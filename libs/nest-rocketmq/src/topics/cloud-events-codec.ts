@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { type Codec, type Encoded, type IncomingAbout, type OutgoingAbout, utf8Text } from './codec.js';
 import { parseJson } from './json-reading.js';
 import { jsonBytes } from './json-writing.js';
+import { hasNumberMark } from './number-mark.js';
 
 /** An event of CloudEvents 1.0. Further members with string values are extension attributes. */
 export interface CloudEvent<T = unknown> {
@@ -91,7 +92,7 @@ function textOf(name: string, value: unknown): string {
 }
 
 function decodeEvent(body: Buffer, { properties }: IncomingAbout): CloudEvent {
-  const parsed = parseJson(utf8Text(body).trimStart());
+  const parsed = parseJson(utf8Text(body).trimStart(), hasNumberMark(body, { properties }));
   if (!properties.has(`${PREFIX}specversion`)) return decodeStructured(parsed);
   const attributes: [string, unknown][] = [];
   for (const [name, value] of properties) {

@@ -1,3 +1,5 @@
+import { BadRequestException, HttpException } from '@nestjs/common';
+import { RpcException } from '@nestjs/microservices';
 import { jsonCodec } from './codec.js';
 
 const written = (payload: unknown): unknown => JSON.parse(jsonCodec.encode(payload).toString());
@@ -29,6 +31,26 @@ describe('an error in a payload', () => {
       'an error of the application with its own form',
       errorWith('invalid', { toJSON: () => ({ field: 'sku', cause: new Error('empty') }) }),
       { field: 'sku', cause: { name: 'Error', message: 'empty' } },
+    ],
+    [
+      'an HttpException',
+      new BadRequestException(['sku is empty'], { cause: new Error('secret'), description: 'Invalid' }),
+      {
+        name: 'BadRequestException',
+        message: 'Bad Request Exception',
+        status: 400,
+        response: { statusCode: 400, message: ['sku is empty'], error: 'Invalid' },
+      },
+    ],
+    [
+      'an RpcException',
+      new RpcException({ message: 'declined', limit: 5, cause: errorWith('hang up', { request }) }),
+      { name: 'Error', message: 'declined', error: { message: 'declined', limit: 5, cause: { name: 'Error', message: 'hang up' } } },
+    ],
+    [
+      'an exception with cyclic content',
+      new HttpException(request, 502),
+      { name: 'HttpException', message: 'Http Exception', status: 502 },
     ],
   ])('is written without its secrets: %s', (_, error, expected) => {
     expect([written(error), written({ failures: [{ error }] })]).toEqual([expected, { failures: [{ error: expected }] }]);

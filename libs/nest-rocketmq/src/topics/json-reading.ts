@@ -21,7 +21,7 @@ function isDigitAt(text: string, index: number): boolean {
 }
 
 /** Reads each window backwards and continues after the first other character, so it skips most of an ordinary text. */
-function hasLongDigits(text: string): boolean {
+export function hasLongDigits(text: string): boolean {
   for (let start = 0; start + LONG_DIGITS <= text.length;) {
     let index = start + LONG_DIGITS - 1;
     while (index >= start && isDigitAt(text, index)) index -= 1;
@@ -31,7 +31,7 @@ function hasLongDigits(text: string): boolean {
   return false;
 }
 
-const isUnsafe = (value: unknown): boolean => typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
+export const isUnsafe = (value: unknown): boolean => typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
 
 /** Looks at a number, and postpones an object. */
 function isUnsafeMember(value: unknown, pending: object[]): boolean {
@@ -63,11 +63,16 @@ function withLongsAsText(text: string, isText: (token: string) => boolean): unkn
 }
 
 /** A number can print the same digits without having their value, and the other way round. It stays a number only if both agree. */
-const wouldChange = (token: string): boolean =>
+export const wouldChange = (token: string): boolean =>
   isLong(token) && (String(Number(token)) !== token || BigInt(Number(token)) !== BigInt(token));
 
-/** Returns an integer as a string if its value or its digits would change otherwise. @throws SyntaxError */
-export const parseJson = (text: string): unknown => withLongsAsText(text, wouldChange);
+/**
+ * Returns an integer as a string if its value or its digits would change otherwise.
+ * @param isFromNumbers whether the sender has written all large integers from numbers, which JSON then restores exactly
+ * @throws SyntaxError
+ */
+export const parseJson = (text: string, isFromNumbers: boolean): unknown =>
+  isFromNumbers ? parsed(text) : withLongsAsText(text, wouldChange);
 
 /** Returns every integer beyond ±(2⁵³−1) as a string. @throws SyntaxError */
 export const parseLongsAsText = (text: string): unknown => withLongsAsText(text, isLong);

@@ -3,6 +3,8 @@ import { types } from 'node:util';
 import { InvalidInput, isInvalidInput } from 'rocketmq-core/client';
 import { isPromise } from 'rocketmq-core/internal/base';
 import { needsPlainForm, withPlainErrors } from './json-errors.js';
+import { hasLongDigits, isUnsafe } from './json-reading.js';
+import { noteLargeNumbers } from './number-mark.js';
 
 const FIELD = 'payload';
 
@@ -25,16 +27,30 @@ interface Search {
   readonly acceptsNonFinite: boolean;
   hasNonFinite: boolean;
   hasError: boolean;
+  hasLargeNumber: boolean;
+  /** Whether the application has written the digits of a large integer itself, with `JSON.rawJSON`. */
+  hasRawLong: boolean;
 }
 
-const newSearch = (acceptsNonFinite: boolean): Search => ({ acceptsNonFinite, hasNonFinite: false, hasError: false });
+const newSearch = (acceptsNonFinite: boolean): Search => ({
+  acceptsNonFinite,
+  hasNonFinite: false,
+  hasError: false,
+  hasLargeNumber: false,
+  hasRawLong: false,
+});
 
 const loss = (what: string, remedy: string): Loss => ({ what, remedy, steps: [] });
 
 /** Follows the same members as `JSON.stringify`, which has already shown that they form no cycle. */
 function lossIn(value: unknown, key: string | number, search: Search): Loss | undefined {
-  if (typeof value === 'number') return Number.isFinite(value) ? undefined : nonFiniteLoss(search);
-  if (typeof value !== 'object' || value === null) return undefined;
+  if (typeof value === 'number') return lossInNumber(value, search);
+  // An application may have given BigInt a `toJSON` method.
+  if (typeof value === 'bigint') return lossIn((value as unknown as { toJSON?(): unknown }).toJSON?.(), key, search);
+  return typeof value === 'object' && value !== null ? lossInObject(value, key, search) : undefined;
+}
+
+function lossInObject(value: object, key: string | number, search: Search): Loss | undefined {
   const { toJSON } = value as Inspected;
   if (typeof toJSON !== 'function') return lossInMembers(value, search);
   if (types.isDate(value)) return Number.isNaN(value.getTime()) ? loss('an invalid Date', 'send a valid date or null') : undefined;
@@ -43,7 +59,11 @@ function lossIn(value: unknown, key: string | number, search: Search): Loss | un
   return typeof json === 'object' && json !== null ? lossInMembers(json, search) : lossIn(json, key, search);
 }
 
-function nonFiniteLoss(search: Search): Loss | undefined {
+function lossInNumber(value: number, search: Search): Loss | undefined {
+  if (Number.isFinite(value)) {
+    search.hasLargeNumber ||= isUnsafe(value);
+    return undefined;
+  }
   search.hasNonFinite = true;
   return search.acceptsNonFinite ? undefined : loss('not a finite number', 'send a finite number or null');
 }
@@ -70,6 +90,7 @@ function lossInMembers(value: object, search: Search): Loss | undefined {
   for (const key in object) {
     if (!Object.prototype.hasOwnProperty.call(object, key)) continue;
     isEmpty = false;
+    if (key === 'rawJSON') search.hasRawLong ||= Object.getPrototypeOf(object) === null && isUnsafe(Number(object[key]));
     const found = lossIn(object[key], key, search);
     if (found !== undefined) return within(key, found);
   }
@@ -112,12 +133,19 @@ function stringified(payload: unknown): string {
   }
 }
 
+function bodyOf(text: string, { hasLargeNumber, hasRawLong, hasError }: Search): Buffer {
+  const body = Buffer.from(text);
+  // The search does not look into errors.
+  if (!hasRawLong && (hasLargeNumber || (hasError && hasLongDigits(text)))) noteLargeNumbers(body);
+  return body;
+}
+
 /** @throws InvalidInput, which names the path of a value that would be lost; TypeError for a BigInt or a cycle */
 export function jsonBytes(payload: unknown): Buffer {
   const text = stringified(payload ?? null);
   const search = newSearch(false);
   const found = lossIn(payload, '', search);
-  if (found === undefined) return Buffer.from(search.hasError ? withErrorsStringified(payload) : text);
+  if (found === undefined) return bodyOf(search.hasError ? withErrorsStringified(payload) : text, search);
   const subject = found.steps.length === 0 ? 'the payload' : `the field ${found.steps.reverse().join('.')} of the payload`;
   throw new InvalidInput(FIELD, `${subject} is ${found.what}, which JSON would lose: ${found.remedy}, or use another codec`);
 }

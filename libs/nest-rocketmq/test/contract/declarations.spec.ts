@@ -149,15 +149,8 @@ it('refuses @Idempotent on a method that is no listener', async () => {
   await expect(start({ providers: [libraryWith(Idempotent())] })).rejects.toThrow('@Idempotent has no effect on Library.lend');
 });
 
-const batch = { size: 2 };
-
-it.each<[string, object, () => unknown, string]>([
-  ['promises', { batch }, () => [Promise.resolve(Retry())], 'an array of promises'],
-  ['streams', {}, () => [of(Retry())], 'an array of promises or streams'],
-  ['settled promises', { batch }, () => Promise.allSettled([Promise.resolve(Retry())]), 'Retry or Reject inside another value'],
-  ['an array for one message', {}, () => [Retry()], 'Retry or Reject inside another value'],
-])('names a listener that returns its outcomes in %s', async (_, options, result, what) => {
-  await start({ providers: [libraryWith(listen(options), ignore, result)] });
+it('names a listener that returns its outcomes in an array of streams', async () => {
+  await start({ providers: [libraryWith(listen(), ignore, () => [of(Retry())])] });
   await deliver();
-  expect(ourWarnings()).toEqual(expected(`Library.lend returned ${what}`));
+  expect(ourWarnings()).toEqual(expected('Library.lend returned an array of streams'));
 });

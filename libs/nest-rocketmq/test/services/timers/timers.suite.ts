@@ -92,6 +92,16 @@ export function describeTimers(kind: DatabaseKind, startServer: () => Promise<Se
     expect(withTimers / (await queriesWhileIdle())).toBeLessThan(1.1);
   });
 
+  it('keeps a large number in the payload of a timer and of a message in the outbox', async () => {
+    const { app, timers } = await start({ createTables: true });
+    const payload = { at: 1_800_000_000_123 * 1e6 };
+    await timers.set('large', 'due', payload, { delayMs: 1000 });
+    await app.get(RocketMQDatabase).transaction(() => app.get(RocketMQTemplate).send('due', payload));
+    await world.testing.advance(2000);
+    await eventually(async () => (await world.testing.published('due')).length === 2);
+    expect((await world.testing.published('due')).map((message) => message.payload)).toEqual([payload, payload]);
+  });
+
   it('goes on sending from the outbox when the table of the timers disappears', async () => {
     const { app } = await start();
     await world.database.drop('rocketmq_outbox_timers');
