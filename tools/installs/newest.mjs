@@ -10,13 +10,14 @@ import { commitCopy } from '../ci/work-tree.mjs';
 
 /** The packages whose versions users choose. The tools that build and test the project keep their exact versions. */
 const CHOSEN_BY_USERS =
-  /^(@(nestjs|nestjs-cls|opentelemetry|prisma|mikro-orm|redis)\/|(nestjs|class|typeorm|sequelize)\b|(rxjs|reflect-metadata|pg|mysql2|drizzle-orm|prisma|mongodb|mongoose|ioredis)$)/;
+  /^(@(nestjs|nestjs-cls|opentelemetry|prisma|mikro-orm|redis)\/|(nestjs|class|typeorm|sequelize|kysely)\b|(rxjs|reflect-metadata|pg|mysql2|drizzle-orm|prisma|mongodb|mongoose|ioredis|knex|postgres)$)/;
 /** The folders that have a lock file, with the operator of their new ranges. Each folder of `tools` tests one major version of its libraries. */
 const PROJECTS = {
   '.': '>=',
   'tools/versions/prisma': '^',
   'tools/versions/prisma-8': '^',
   'tools/versions/mikro-orm-7': '^',
+  'tools/versions/query-builders': '^',
   'tools/versions/orms': '^',
 };
 const { peerDependencies } = manifest('libs/nest-rocketmq');

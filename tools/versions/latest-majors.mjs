@@ -15,6 +15,8 @@ export const LIBRARIES = {
   Sequelize: { name: 'sequelize', rows: /^sequelize$/ },
   MikroORM: { name: '@mikro-orm/core', rows: /^@mikro-orm\/core$/ },
   drizzle: { name: 'drizzle-orm', rows: /^drizzle-orm$/ },
+  Knex: { name: 'knex', rows: /^knex$/ },
+  Kysely: { name: 'kysely', rows: /^kysely$/ },
   Mongoose: { name: 'mongoose', rows: /^mongoose$/ },
   ioredis: { name: 'ioredis', rows: /^ioredis$/ },
   Jest: { name: 'jest', rows: /^Jest$/ },

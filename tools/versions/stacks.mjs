@@ -28,6 +28,11 @@ export const releaseStacks = {
   },
   'mysql-newest': { servers: { mysql: '9.6' }, libraries: 'next:prisma,drizzle', specs: '(atomicity|database|failover)/mysql' },
   orms: { servers: {}, libraries: 'orms:mikroOrm6', specs: '(atomicity|failover)/mariadb|orms/' },
+  builders: { servers: {}, libraries: 'builders:kysely,knex', specs: '(atomicity|database|failover|rehearsal|timers)/postgres|builders/' },
+  'builders-mariadb': { servers: {}, libraries: 'builders:knex,kysely', specs: '(atomicity|database|failover|rehearsal)/mariadb' },
+  'builders-oldest': { servers: {}, libraries: 'oldest-builders:knex,kysely', specs: '(atomicity|failover|timers)/postgres|builders/' },
+  // Without a watchdog, postgres.js cannot pass the contract for failovers.
+  'postgres-js': { servers: {}, libraries: 'builders:kyselyOnPostgresJs', specs: '(atomicity|database|rehearsal|timers)/postgres' },
   'mongodb-oldest': { servers: { mongodb: '6.0' }, specs: 'mongodb/(mongoose-|replica-set)' },
 };
 

@@ -16,6 +16,7 @@ import type { Codec } from '../../topics/codec.js';
 import type { TopicType } from '../../topics/topic-type.js';
 import type { TimerAccess } from '../outbox/joined-sends.js';
 import type { OutboxMessage } from '../outbox/outbox-store.js';
+import { asTimerCall } from '../unit-of-work/transaction-watch.js';
 import { dueMessageOf, withTickKey } from './firing.js';
 import { timerOf, timerRowOf, type TimerRow, type TimerRows } from './timer-store.js';
 import type { TimerParts } from './timer-parts.js';
@@ -205,7 +206,7 @@ export class RocketMQTimers {
     });
     const change: Change<T> = async (run, access) => prepared()(run, access);
     const changed = this.route(name, options ?? {}, change);
-    return (options?.transaction ?? undefined) === undefined && scopeOfSend() !== undefined
+    return (options?.transaction ?? undefined) === undefined && asTimerCall(scopeOfSend) !== undefined
       ? changed
       : reportedIfUnawaited(changed, this.connection, subject);
   }
@@ -225,7 +226,7 @@ export class RocketMQTimers {
       };
       return this.inOrder(access.transaction, name, run, (ordered) => call(ordered, access));
     };
-    return scopeOfSend()?.join(this.connection, joined, alone) ?? alone();
+    return asTimerCall(() => scopeOfSend()?.join(this.connection, joined, alone) ?? alone());
   }
 
   private async inOrder<T>(transaction: object, name: string, run: Run, call: Change<T>): Promise<T> {

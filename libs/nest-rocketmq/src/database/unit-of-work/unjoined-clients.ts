@@ -2,7 +2,7 @@
 import type { ModulesContainer } from '@nestjs/core';
 import { hasSlots } from './transaction-slots.js';
 
-/** An adapter notes its pool under this key on a client that does not reveal it, or only asynchronously. */
+/** An adapter notes its pool under this key on another object that stands for it. */
 export const ADAPTED_POOL = Symbol.for('nest-rocketmq.adapted-pool');
 
 interface Client {
@@ -20,6 +20,8 @@ type Library = readonly [name: string, members: readonly string[], poolOf?: (cli
 /** The promise API of `mysql2` wraps the pool. */
 const unwrapped = (driver: Client | undefined) => driver?.pool ?? driver;
 
+export const adaptedPoolOf = (pool: Pick<Client, typeof ADAPTED_POOL>): object => pool[ADAPTED_POOL] ?? pool;
+
 function poolOfKnex({ client }: Client): object | undefined {
   return unwrapped(client?.config?.connectionPool) ?? (client?.config?.connection === undefined ? undefined : client);
 }
@@ -30,10 +32,10 @@ const poolOfMongoose = (client: Client) => (client.connections === undefined ? (
 const PRISMA_8_MEMBERS = ['runtime', 'context', 'contract', 'orm'];
 export const isPrisma8 = (value: unknown): boolean => PRISMA_8_MEMBERS.every((member) => member in Object(value));
 
-/** Kysely is missing, because it does not reveal whether it shares a pool. */
+/** Kysely is missing, because only a request for a connection reveals its pool. */
 const LIBRARIES: readonly Library[] = [
   ['Prisma', ['_executeRequest', '$connect'], (client) => client._originalClient ?? client],
-  ['Prisma 8', PRISMA_8_MEMBERS, (client) => client[ADAPTED_POOL] ?? client],
+  ['Prisma 8', PRISMA_8_MEMBERS],
   ['TypeORM', ['createQueryRunner', 'createEntityManager']],
   ['drizzle', ['session', 'select', '$with'], ({ session }) => unwrapped(session?.client)],
   ['pg', ['connect', 'query', 'newClient']],
@@ -42,7 +44,7 @@ const LIBRARIES: readonly Library[] = [
   ['postgres.js', ['unsafe', 'begin', 'listen']],
   ['Knex', ['queryBuilder', 'raw', 'transactionProvider'], poolOfKnex],
   ['Sequelize', ['getQueryInterface', 'authenticate']],
-  ['MikroORM', ['em', 'getMetadata', 'isConnected'], (orm) => orm[ADAPTED_POOL] ?? orm],
+  ['MikroORM', ['em', 'getMetadata', 'isConnected']],
   ['Mongoose', ['model', 'modelNames', 'startSession'], poolOfMongoose],
   ['MongoDB', ['db', 'startSession', 'withSession']],
 ];
@@ -65,7 +67,8 @@ function clientOf(value: object) {
   const library = LIBRARIES.find(([, members]) => members.every((member) => member in value));
   if (library === undefined) return undefined;
   const [name, , poolOf] = library;
-  const pool = poolOf === undefined ? value : poolOf(value);
+  const own = poolOf === undefined ? value : poolOf(value);
+  const pool = own && adaptedPoolOf(own);
   return { library: name, otherPool: pool === undefined || hasSlots(pool) ? undefined : pool };
 }
 
@@ -108,13 +111,16 @@ export function otherClientsIn(modules: ModulesContainer): ReadonlyMap<object, s
   return names;
 }
 
+export const unjoinedText = (names: readonly string[]): string =>
+  `these database clients do not join transactions, so a rollback does not undo their writes and a retry repeats them: ${names.join(', ')}. ` +
+  'If one of them writes to the same database as the adapter, replace it with the instance that the adapter uses';
+
 export function otherClientsWarning(modules: ModulesContainer): string | undefined {
   const names = otherClientsIn(modules);
   if (names.size === 0) return undefined;
   const hasPrisma8 = [...names.keys()].some(isPrisma8);
   return (
-    `these database clients do not join transactions, so a rollback does not undo their writes and a retry repeats them: ${[...names.values()].join(', ')}. ` +
-    'If one of them writes to the same database as the adapter, replace it with the instance that the adapter uses' +
+    unjoinedText([...names.values()]) +
     (hasPrisma8 ? '. A client of Prisma 8 needs prisma8Adapter, even if it shares the pool of another adapter' : '')
   );
 }

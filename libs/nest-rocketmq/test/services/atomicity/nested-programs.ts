@@ -108,17 +108,21 @@ interface Program {
   readonly code: Code;
 }
 
-function programs(depth: number): fc.Arbitrary<Program> {
+function programs(depth: number, nestsOnRoot: boolean): fc.Arbitrary<Program> {
   const leaf = fc
     .constantFrom('write', 'write', 'write', 'save', 'read', 'duplicate', 'fail')
     .map((name) => ({ text: name, code: LEAVES[name] }));
   if (depth === 0) return leaf;
-  const names = fc.constantFrom('optional', 'optional', 'optional', 'nested', 'nestedOnRoot', 'caught', 'all', 'all', 'notAwaited');
-  return fc.tuple(names, fc.array(fc.oneof(leaf, programs(depth - 1)), { minLength: 1, maxLength: 3 })).map(([name, steps]) => ({
-    text: `${name}(${steps.map(({ text }) => text).join(', ')})`,
-    code: BRANCHES[name](...steps.map(({ code }) => code)),
-  }));
+  const onRoot = nestsOnRoot ? 'nestedOnRoot' : 'nested';
+  const names = fc.constantFrom('optional', 'optional', 'optional', 'nested', onRoot, 'caught', 'all', 'all', 'notAwaited');
+  return fc
+    .tuple(names, fc.array(fc.oneof(leaf, programs(depth - 1, nestsOnRoot)), { minLength: 1, maxLength: 3 }))
+    .map(([name, steps]) => ({
+      text: `${name}(${steps.map(({ text }) => text).join(', ')})`,
+      code: BRANCHES[name](...steps.map(({ code }) => code)),
+    }));
 }
 
-export const nestedPrograms = (seed: number, count: number) =>
-  fc.sample<Program>(programs(4), { seed, numRuns: count, plugins: [fc.unbiased()] });
+/** @param nestsOnRoot false for a library in which such a savepoint waits forever for the one around it */
+export const nestedPrograms = (seed: number, count: number, nestsOnRoot = true) =>
+  fc.sample<Program>(programs(4, nestsOnRoot), { seed, numRuns: count, plugins: [fc.unbiased()] });

@@ -100,10 +100,11 @@ export function nestingContract(world: World, rival: () => Library, dialect: key
         const ignoring = nested(b, caught(nested(c, caught(duplicate))), d);
         // After a failed release, TypeORM 0.3.20 rolls back one level too many. The whole transaction must then fail.
         const miscounts = () => usesOldest && world.library.loaded?.[0] === 'typeorm';
+        const cannotRecover = () => miscounts() || world.library.ordinary.queuesSavepoints === true;
         const failed = { rows: [], error: expect.any(String) as unknown };
 
         it('undoes only its own writes', async () => {
-          expect(await outcomeOf(a, ignoring)).toMatchObject(miscounts() ? failed : { rows: ['a', 'b', 'd'] });
+          expect(await outcomeOf(a, ignoring)).toMatchObject(cannotRecover() ? failed : { rows: ['a', 'b', 'd'] });
         });
 
         it('does not commit the outer transaction', async () => {
@@ -111,7 +112,7 @@ export function nestingContract(world: World, rival: () => Library, dialect: key
         });
 
         it('does not undo a parallel write', async () => {
-          expect(await outcomeOf(beside(a, b, caught(duplicate)))).toMatchObject(miscounts() ? failed : refusedAsParallel());
+          expect(await outcomeOf(beside(a, b, caught(duplicate)))).toMatchObject(cannotRecover() ? failed : refusedAsParallel());
         });
       });
 
@@ -120,7 +121,7 @@ export function nestingContract(world: World, rival: () => Library, dialect: key
       async () => {
         let [commits, runs] = [0, 0];
         for (const seed of seedsOf(searches.nesting))
-          for (const { text, code } of await nestedPrograms(seed, PROGRAMS)) {
+          for (const { text, code } of await nestedPrograms(seed, PROGRAMS, world.library.ordinary.queuesSavepoints !== true)) {
             runs += 1;
             const { rows, expected, error } = await outcomeOf(a, code, b);
             expect({ text, error, rows }).toEqual({ text, error, rows: expected });

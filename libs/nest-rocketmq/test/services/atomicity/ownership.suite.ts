@@ -42,7 +42,8 @@ function waysOf({ library, dialect }: World, name: string): Way[] {
   return [
     ...seen.map((begin): Way => {
       const isByHand = ordinary.isByHand?.(begin) === true;
-      return { open: openOf(begin, isTypeOrm || !isByHand), kind: isByHand ? 'by hand' : 'callback' };
+      const isNesting = (isTypeOrm || !isByHand) && ordinary.setsSavepointsByHand !== true;
+      return { open: openOf(begin, isNesting), kind: isByHand ? 'by hand' : 'callback' };
     }),
     ...(ordinary.transactional === undefined ? [] : [{ open: openOf(ordinary.transactional, false), kind: 'callback' as const }]),
     ...(isTypeOrm ? [withRunner(adapter.pool as DataSource)] : name === 'driver' ? [withClient(connect)] : []),

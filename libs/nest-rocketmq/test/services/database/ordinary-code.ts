@@ -30,6 +30,12 @@ export interface OrdinaryCode<Tx = unknown> {
   readonly savepoint?: (transaction: Tx, work: (run: Run) => Promise<void>) => Promise<unknown>;
   /** Whether the library itself rejects any use of a transaction object while a savepoint of it is open. */
   readonly suspendsParent?: boolean;
+  /** Gives the work the library's own transaction object, if the adapter's transactions begin with another one. */
+  readonly withObject?: (work: (transaction: unknown) => Promise<unknown>) => Promise<unknown>;
+  /** Whether the library has no savepoints with a callback, so that even a transaction with one sets them by hand. */
+  readonly setsSavepointsByHand?: boolean;
+  /** Whether a savepoint waits for the earlier ones of its parent, and cannot be rolled back once its release has failed. Knex does both by itself. */
+  readonly queuesSavepoints?: boolean;
   /** The client of `pg` behind a transaction, if the library reveals it. */
   readonly pgClient?: (transaction: Tx) => unknown;
 }

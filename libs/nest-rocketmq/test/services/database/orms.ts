@@ -1,6 +1,7 @@
 // Sequelize and MikroORM as an application sets them up, with their default pools. The root does not install them, so their types are described here.
 import { join } from 'node:path';
 import { mikroOrmAdapter, sequelizeAdapter, type DatabaseDialect } from '../../../src/index.js';
+import type { TransactionObjects } from '../builders/transaction-objects.suite.js';
 import { installed } from './installed.js';
 import type { Library } from './libraries.js';
 import { nodeRequire } from './node-require.js';
@@ -53,7 +54,8 @@ const byHand =
     try {
       await workIn(work)(transaction);
     } catch (error) {
-      await transaction.rollback();
+      // After a deadlock, Sequelize has rolled back by itself.
+      await Promise.allSettled([transaction.rollback()]);
       throw error;
     }
     await transaction.commit();
@@ -87,13 +89,19 @@ export async function sequelize(dialect: DatabaseDialect, url: string, options: 
       inserts: [(id) => writes.create({ id }), (id) => writes.bulkCreate([{ id }]), (id) => runIn()(insert(id))],
       transactions: [managed, unmanaged],
       isByHand: (begin) => begin === unmanaged,
-      isByHandUnseen: true,
       serializable: (work) => client.transaction({ isolationLevel: 'SERIALIZABLE' }, workIn(work)),
     },
     close: () => client.close(),
   };
   return { ...library, client };
 }
+
+export const sequelizeObjects = (client: Sequelize): TransactionObjects => ({
+  withCallback: (work) => client.transaction({}, work),
+  begin: () => client.transaction(),
+  end: (transaction, isCommit) => (transaction as Transaction)[isCommit ? 'commit' : 'rollback'](),
+  write: (transaction, id) => client.model('writes').create({ id }, { transaction }),
+});
 
 export async function mikroOrm(folder: OrmFolder, dialect: DatabaseDialect, clientUrl: string, options: object = {}) {
   const { MikroORM, EntitySchema } = (await requireIn(folder))(

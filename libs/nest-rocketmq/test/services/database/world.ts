@@ -29,7 +29,7 @@ export class World {
       await this.execute('CREATE TABLE IF NOT EXISTS effects (value int)', ...databaseSchema(dialect, {}, { timers: true }));
     });
     beforeEach(() => this.renew());
-    afterEach(() => Promise.all(this.services.splice(0).map(({ app }) => app.close())));
+    afterEach(() => this.stop());
     afterAll(() => Promise.all([this.testing.stop(), this.library.close()]));
   }
 
@@ -52,6 +52,11 @@ export class World {
     const service = await Service.start(this.testing, library, options);
     this.services.push(service);
     return service;
+  }
+
+  /** Closes the services of the current test. */
+  async stop(): Promise<void> {
+    await Promise.all(this.services.splice(0).map(({ app }) => app.close()));
   }
 
   execute(...texts: string[]): Promise<void> {

@@ -12,8 +12,9 @@ import { isConflict } from '../../../src/supervision/driver-errors.js';
 import { compileNest } from '../../kit/compiled-nest.js';
 import { useServer } from '../atomicity/atomicity.suite.js';
 import { sendsInInnerHooks, suspendedSends, applicationSqlTransactions } from '../atomicity/application-transactions.suite.js';
+import { transactionsByHand } from '../builders/transaction-objects.suite.js';
 import { installed } from '../database/installed.js';
-import { orms, type OrmFolder } from '../database/orms.js';
+import { orms, sequelizeObjects, type OrmFolder, type Sequelize } from '../database/orms.js';
 import { reasonContract } from '../database/reasons.suite.js';
 import { usesOrms } from '../database/versions.js';
 import { World } from '../database/world.js';
@@ -77,6 +78,7 @@ describe.each([
       expect(await world.library.ordinary.run(CONFLICT[dialect]).then(String, isConflict)).toBe(true);
     });
 
+    if (name === 'sequelize') transactionsByHand(world, () => sequelizeObjects(world.library.client as Sequelize));
     if (name === 'sequelize') sequelizeDetails(world, url);
     else mikroOrmDetails(world, tools, url);
   });

@@ -2,7 +2,16 @@
 import { MongoClient } from 'mongodb';
 import { createPool } from 'mysql2/promise';
 import pg from 'pg';
-import { mongodbAdapter, mysql2Adapter, pgAdapter, type DatabaseAdapter, type RocketMQDatabaseModule } from '../../../src/index.js';
+import {
+  mongodbAdapter,
+  mysql2Adapter,
+  pgAdapter,
+  type DatabaseAdapter,
+  type DatabaseDialect,
+  type RocketMQDatabaseModule,
+} from '../../../src/index.js';
+import { builders } from '../database/builders.js';
+import { namedLibraries, usesBuilders } from '../database/versions.js';
 
 export type DatabaseKind = 'postgres' | 'mysql' | 'mongodb';
 
@@ -38,7 +47,19 @@ function inSql(adapter: DatabaseAdapter<unknown>, query: (text: string) => Promi
   };
 }
 
+/** With TEST_LIBRARIES=builders, the tests run with the first library that it names. */
+async function openBuilder(dialect: DatabaseDialect, url: string): Promise<TestDatabase> {
+  const [name = 'knex'] = namedLibraries ?? [];
+  const { adapter, ordinary, close } = await builders[name as keyof typeof builders](dialect, url);
+  const query = async (text: string) => {
+    const result = await ordinary.run(text);
+    return (result as { rows?: unknown }).rows ?? result;
+  };
+  return inSql(adapter, query, close);
+}
+
 export async function openDatabase(kind: DatabaseKind, url: string): Promise<TestDatabase> {
+  if (usesBuilders && kind !== 'mongodb') return openBuilder(kind, url);
   if (kind === 'postgres') {
     const pool = new pg.Pool({ connectionString: url });
     return inSql(

@@ -1,4 +1,4 @@
-// Sequelize and Knex have pools of their own, but their connections are those of `pg` and `mysql2`, so the views of these drivers fit.
+// Sequelize, Knex and Kysely lend connections themselves, but these are those of `pg` and `mysql2`, so the views of these drivers fit.
 import type { TransactionWatch } from '../../unit-of-work/transaction-watch.js';
 import type { DatabaseAdapter, DatabaseDialect } from '../base/database-adapter.js';
 import type { FindTransaction, Guard, GuardedTransaction } from '../base/interception.js';
@@ -10,11 +10,18 @@ import { watchedLibraryPool, type LibraryPoolState } from './watched-library-poo
 
 export type Connection = Methods<'query' | 'execute' | 'release'>;
 
-interface LibraryPool<Name extends string> extends LibraryPoolState {
+interface Lending<Name extends string> {
   readonly dialect: DatabaseDialect;
   readonly holder: Methods<Name>;
   /** The methods of the holder that lend a connection and take it back. */
   readonly methods: readonly [acquire: Name, release: Name, ...destroy: Name[]];
+}
+
+/** How a connection is stopped, if that differs from the way of its driver. */
+interface Stopping {
+  /** Closes it, so that the pool does not lend it again. It is missing if the driver cannot do that. */
+  readonly discard?: (connection: object) => void;
+  readonly interrupt?: (connection: object) => PromiseLike<unknown>;
 }
 
 const OWNER = Symbol.for('nest-rocketmq.view-owner');
@@ -23,8 +30,8 @@ export const ownerOf = (view: unknown) => Reflect.get(Object(view) as object, OW
 const owned = (view: unknown, owner: GuardedTransaction) => overlay(view as Connection, { [OWNER]: owner, uuid: undefined });
 const query = (connection: Connection, text: string, values?: unknown[]) => called((done) => connection.query(text, values, done));
 
-function intercept<Name extends string>(
-  { holder, methods: [acquire, ...releases] }: LibraryPool<Name>,
+export function interceptLending<Name extends string>(
+  { holder, methods: [acquire, ...releases] }: Omit<Lending<Name>, 'dialect'>,
   find: FindTransaction,
   watch: TransactionWatch,
 ): void {
@@ -41,9 +48,8 @@ function intercept<Name extends string>(
     wrapMethod(holder, name, (original, given: Connection) => (ownerOf(given) ? Promise.resolve(given.release()) : original(given)));
 }
 
-export function libraryPoolAdapter<Name extends string>(library: LibraryPool<Name>) {
+export function lendingAdapter<Name extends string>(library: Lending<Name>, { discard, interrupt }: Stopping) {
   const { dialect, holder, methods } = library;
-  const watched = watchedLibraryPool(library);
   const borrow = async <T>(work: (connection: Connection) => Promise<T>) => {
     const connection = (await holder[methods[0]]()) as Connection;
     return work(connection).finally(() => holder[methods[1]](connection));
@@ -58,17 +64,24 @@ export function libraryPoolAdapter<Name extends string>(library: LibraryPool<Nam
     borrow((connection) => {
       const send = (text: string) => query(connection, text);
       const end = (hasEnded: boolean) => {
-        if (!hasEnded) watched.discard(connection);
+        if (!hasEnded) discard?.(connection);
       };
       return transact(send, beginStatements(dialect, isolationLevel), () => work(connection), end);
     });
   const guard = {
     protect(opened, owner) {
       const connection = (dialect === 'mysql' ? mysqlConnection : pgConnection)(opened as never, aside);
-      return { client: owned(connection.view(owner.root), owner), connection: { ...connection, discard: () => watched.discard(opened) } };
+      const stopping = { discard: discard && (() => discard(opened)), ...(interrupt && { interrupt: () => interrupt(opened) }) };
+      return { client: owned(connection.view(owner.root), owner), connection: { ...connection, ...stopping } };
     },
-    intercept: (find, watch) => intercept(library, find, watch),
+    intercept: (find, watch) => interceptLending(library, find, watch),
     queryOrdinary: (text, values?: unknown[]) => borrow((connection) => query(connection, text, values)),
   } satisfies Partial<Guard<Connection>>;
-  return { dialect, watchedPool: () => watched, transaction, query, guard };
+  return { dialect, transaction, query, guard };
+}
+
+/** For a library that has a pool of its own. */
+export function libraryPoolAdapter<Name extends string>(library: Lending<Name> & LibraryPoolState) {
+  const watched = watchedLibraryPool(library);
+  return { ...lendingAdapter(library, { discard: (connection) => watched.discard(connection) }), watchedPool: () => watched };
 }
