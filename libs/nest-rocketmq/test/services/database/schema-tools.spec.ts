@@ -1,4 +1,4 @@
-// The definitions of docs/reference/nest/tables.md describe the same tables as `databaseSchema`, in the eyes of the real tools.
+// The definitions in the folder `schemas` describe the same tables as `databaseSchema`, in the eyes of the real tools.
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -13,9 +13,10 @@ import { driver } from './libraries.js';
 import { execute, select } from './service.js';
 
 const run = promisify(execFile);
-const page = readFileSync('docs/reference/nest/tables.md', 'utf8');
-const blocksUnder = (heading: string) =>
-  [...page.slice(page.indexOf(`### ${heading}\n`)).matchAll(/```\w+\n(.*?)```/gs)].map(([, code = '']) => code);
+const shipped = (name: string) => readFileSync(join('libs/nest-rocketmq/schemas', name), 'utf8');
+const migration = (dialect: DatabaseDialect) => shipped(`${dialect}.sql`).replace(/^--.*/, '').split(';').slice(0, -1);
+
+const WAITING_TIMER = "INSERT INTO rocketmq_outbox_timers (name, due_at) VALUES ('@reminder', 4000000000000)";
 
 /** Runs a tool in a project that has these files. @returns its output */
 async function runIn(tools: string, files: Record<string, string>, program: string, args: string[]): Promise<string> {
@@ -42,7 +43,7 @@ async function prisma8Update(url: string): Promise<string> {
   const files = {
     'package.json': JSON.stringify({ type: 'module', dependencies: { '@prisma/orm-postgres': '8' } }),
     'orm.js': `import { runOrmBin } from '@prisma/orm-toolchain/cli'; await runOrmBin();`,
-    'contract.prisma': `// use prisma-8\ncapabilities {\n+postgres15\n+postgresDriver\n}\n${blocksUnder('Prisma 8')[0]}`,
+    'contract.prisma': `// use prisma-8\ncapabilities {\n+postgres15\n+postgresDriver\n}\n${shipped('prisma-8.prisma')}`,
     'prisma.config.ts': `import { definePrismaConfig } from '@prisma/cli-engine';
 import { defineConfig } from '@prisma/orm-postgres/config';
 export default definePrismaConfig({ orm: defineConfig({ contract: './contract.prisma', db: { connection: '${url}' } }) });`,
@@ -50,8 +51,8 @@ export default definePrismaConfig({ orm: defineConfig({ contract: './contract.pr
   return runIn(await installed('prisma-8'), files, 'sh', ['-c', 'node orm.js contract emit && node orm.js db update --format human']);
 }
 
-const prismaSchema = (provider: string, url: string, heading: string) =>
-  `datasource db {\nprovider = "${provider}"\nurl = "${url}"\n}\n${blocksUnder(heading)[0]}`;
+const prismaSchema = (provider: string, url: string, file: string) =>
+  `datasource db {\nprovider = "${provider}"\nurl = "${url}"\n}\n${shipped(file)}`;
 
 /** Selects Prisma's WebAssembly engine. It cannot read the catalog's types `name` and `"char"`, so they are reported as text. */
 const prismaConfig = (url: string) => `import { PrismaPg } from '@prisma/adapter-pg';
@@ -66,21 +67,13 @@ export default { schema: 'schema.prisma', experimental: { adapter: true }, engin
 
 const prismaPush = (url: string) =>
   runTool(
-    { 'schema.prisma': prismaSchema('postgresql', url, 'Prisma on PostgreSQL'), 'prisma.config.ts': prismaConfig(url) },
+    { 'schema.prisma': prismaSchema('postgresql', url, 'postgres.prisma'), 'prisma.config.ts': prismaConfig(url) },
     'prisma',
     ...['db', 'push', '--skip-generate'],
   );
 
-const drizzlePush = (dialect: string, heading: string, url: string) =>
-  runTool(
-    { 'schema.ts': blocksUnder(heading)[0] ?? '' },
-    'drizzle-kit',
-    'push',
-    '--verbose',
-    `--dialect=${dialect}`,
-    '--schema=schema.ts',
-    `--url=${url}`,
-  );
+const drizzlePush = (dialect: string, file: string, url: string) =>
+  runTool({ 'schema.ts': shipped(file) }, 'drizzle-kit', 'push', '--verbose', `--dialect=${dialect}`, '--schema=schema.ts', `--url=${url}`);
 
 /** Columns and indexes. No tool can declare the character set of a column in MySQL, and the statements do not depend on it. */
 const CATALOG = {
@@ -107,6 +100,8 @@ function databasesOn(dialect: DatabaseDialect, start: () => Promise<{ readonly u
   return {
     catalogOf: async (url: string) =>
       (await using(url, (library) => select<{ line: string }>(library, CATALOG[dialect]))).map(({ line }) => line).sort(),
+    timerCountOf: async (url: string) =>
+      (await using(url, (library) => select(library, 'SELECT due_at FROM rocketmq_outbox_timers'))).length,
     create: async (...statements: string[]) => {
       const name = `tools${(count += 1)}`;
       // PostgreSQL creates no database inside a transaction.
@@ -119,56 +114,60 @@ function databasesOn(dialect: DatabaseDialect, start: () => Promise<{ readonly u
 }
 
 describe('on PostgreSQL', () => {
-  const { create, catalogOf } = databasesOn('postgres', () => Postgres.start());
+  const { create, catalogOf, timerCountOf } = databasesOn('postgres', () => Postgres.start());
 
   // A model of Prisma cannot declare an index on an expression.
   const required = databaseSchema('postgres').filter((text) => !text.includes('_by_key'));
 
   // Compiling the WebAssembly engine takes most of the time of this file.
   itInLongSet('prisma db push leaves the tables as they are, and creates the same ones', async () => {
-    const [existing, empty] = [await create(...required), await create()];
+    const [existing, empty] = [await create(...required, WAITING_TIMER), await create()];
     const expected = await catalogOf(existing);
     const [output] = await Promise.all([prismaPush(existing), prismaPush(empty)]);
     expect(output).toContain('already in sync');
     for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
+    expect(await timerCountOf(existing)).toBe(1);
   });
 
   itInLongSet('db update of Prisma 8 leaves the tables as they are, and creates the same ones', async () => {
-    const [existing, empty] = [await create(...required), await create()];
+    const [existing, empty] = [await create(...required, WAITING_TIMER), await create()];
     const expected = await catalogOf(existing);
     const [output] = await Promise.all([existing, empty].map(prisma8Update));
     expect(output).not.toMatch(/Drop|Create|Alter/);
     for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
+    expect(await timerCountOf(existing)).toBe(1);
   });
 
   it('drizzle-kit push leaves the tables as they are, and creates the same ones', async () => {
-    const [existing, empty] = [await create(...databaseSchema('postgres')), await create()];
+    const [existing, empty] = [await create(...migration('postgres'), WAITING_TIMER), await create()];
     const expected = await catalogOf(existing);
-    const [output] = await Promise.all([existing, empty].map((url) => drizzlePush('postgresql', 'drizzle on PostgreSQL', url)));
+    const [output] = await Promise.all([existing, empty].map((url) => drizzlePush('postgresql', 'drizzle-postgres.ts', url)));
     expect(output).toContain('No changes detected');
     for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
+    expect(await timerCountOf(existing)).toBe(1);
   });
 });
 
 for (const product of ifLong('mariadb', 'mysql8'))
   describe('on MySQL', () => {
-    const { create, catalogOf } = databasesOn('mysql', () => MySql.start(product));
+    const { create, catalogOf, timerCountOf } = databasesOn('mysql', () => MySql.start(product));
 
     it('drizzle-kit push leaves the tables as they are, and creates the same ones', async () => {
-      const [existing, empty] = [await create(...databaseSchema('mysql')), await create()];
+      const [existing, empty] = [await create(...migration('mysql'), WAITING_TIMER), await create()];
       const expected = await catalogOf(existing);
-      const push = (url: string) => drizzlePush('mysql', 'drizzle on MySQL', url);
+      const push = (url: string) => drizzlePush('mysql', 'drizzle-mysql.ts', url);
       const config = { dialect: 'mysql', schema: 'schema.ts', dbCredentials: { url: existing }, tablesFilter: ['!rocketmq_*'] };
       const pushFiltered = () =>
         runTool({ 'schema.ts': 'export {};', 'drizzle.config.json': JSON.stringify(config) }, 'drizzle-kit', 'push');
       const [output] = await Promise.all([product === 'mariadb' ? pushFiltered() : push(existing), push(empty)]);
       expect(output).toContain('No changes detected');
       for (const url of [existing, empty]) expect(await catalogOf(url)).toEqual(expected);
+      expect(await timerCountOf(existing)).toBe(1);
     });
 
     // The WebAssembly engine has no connector for MySQL.
     it('the models for Prisma are valid, and name the same columns and indexes', async () => {
-      const schema = prismaSchema('mysql', 'mysql://localhost/app', 'Prisma on MySQL');
+      const schema = prismaSchema('mysql', 'mysql://localhost/app', 'mysql.prisma');
       expect(await runTool({ 'schema.prisma': schema }, 'prisma', 'validate')).toContain('is valid');
       const lines = [...schema.matchAll(/model (\w+) \{(.*?)\}/gs)].flatMap(([, table, body = '']) => [
         ...[...body.matchAll(/^ +(\w+) +\w+(\?)?(.*)@db\.(\S+)$/gm)].flatMap(([, column, isOptional, more = '', type = '']) => [

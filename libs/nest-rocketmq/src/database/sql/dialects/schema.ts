@@ -30,7 +30,7 @@ export function dialectOf(name: string): Dialect {
 
 /**
  * The statements that create the tables of RocketMQDatabaseModule, for a migration. They leave existing tables and indexes alone.
- * @param options `keepSent` adds the table that the module's `keepSentMs` option needs, and `timers` the table for timers and schedules
+ * @param options `keepSent: false` omits the table that the module's `keepSentMs` option needs, and `timers: false` that for timers and schedules
  */
 export function databaseSchema(
   dialect: DatabaseDialect,
@@ -42,7 +42,7 @@ export function databaseSchema(
     ...sql.keys(tableName(tables, 'idempotency')).schema,
     ...sql.outbox(tableName(tables, 'outbox')).schema,
     ...sql.log(tableName(tables, 'transactions')).schema,
-    ...(options.keepSent === true ? sql.sent(tableName(tables, 'outbox')).schema : []),
-    ...(options.timers === true ? sql.timers(timersTableOf(tableName(tables, 'outbox'))).schema : []),
+    ...(options.keepSent !== false ? sql.sent(tableName(tables, 'outbox')).schema : []),
+    ...(options.timers !== false ? sql.timers(timersTableOf(tableName(tables, 'outbox'))).schema : []),
   ];
 }
