@@ -34,7 +34,8 @@ export class VirtualClock implements Clock {
   private readonly real = new RealClock();
   private readonly waiting = new Set<Waiting>();
   private readonly work = new WorkWatch();
-  private advancedMs = 0;
+  /** The sum of all steps. @internal */
+  advancedMs = 0;
   /** The part of `advancedMs` that the upkeep of clients and servers has not seen. */
   private skippedMs = 0;
   private longAdvances = 0;

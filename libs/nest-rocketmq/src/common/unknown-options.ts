@@ -34,3 +34,14 @@ export function refuseMistakenOptions(
 export function checkOptionNames(owner: string, options: object, known: readonly string[], meant: Readonly<Record<string, string>>): void {
   for (const name of refuseMistakenOptions(owner, options, known, meant)) new Logger(owner).warn(`ignoring the unknown option ${name}`);
 }
+
+/** For options among which an ignored one would do harm. @throws InvalidInput */
+export function refuseUnknownOptions(
+  owner: string,
+  options: object,
+  known: readonly string[],
+  meant: Readonly<Record<string, string>>,
+): void {
+  const name = refuseMistakenOptions(owner, options, known, meant).find((one) => isSet(Reflect.get(options, one)));
+  if (name !== undefined) throw new InvalidInput(name, `${owner} has no option ${name}, so remove it`);
+}

@@ -20,6 +20,8 @@ export interface EndpointCall {
   postpone?(): (() => void) | undefined;
   /** The failure of the message uses no attempt, and the message is redelivered immediately. */
   putBack?(message: ReceivedMessage, isSuspect: boolean): void;
+  /** Like `putBack`, but the message waits without a place until the returned function is called, which returns false if it is gone. */
+  setAside?(message: ReceivedMessage): () => boolean;
   /** Whether the message was put back, because it may have made a whole batch fail. */
   isSuspect?(message: ReceivedMessage): boolean;
   readonly callerOf?: CallerOf;

@@ -92,6 +92,12 @@ describe('a named timer', () => {
     ['a', {}, 'needs delayMs, deliverAt'],
     ['a', { delayMs: 1, deliverAt: 1 }, 'not both'],
     ['a', { deliverAt: new Date('soon') }, 'valid date'],
+    ['a', { deliverAt: 1_800_000_000 }, 'milliseconds, not seconds'],
+    ['a', { deliverAt: true as never }, 'from 1973 on'],
+    ['a', { deliverAt: '01.03.2037' as never }, 'ISO 8601 with an offset'],
+    ['a', { deliverAt: '2037-03-01T09:00' as never }, 'ISO 8601 with an offset'],
+    ['a', { deliverAt: '2037-02-30T09:00Z' as never }, 'ISO 8601 with an offset'],
+    ['a', { everyMs: 1000, limit: 3 } as never, 'no option limit'],
     ['a', { delayMs: Infinity }, 'valid date'],
     ['a', { delayLevel: 3 } as never, 'does not support the option delayLevel'],
     ['a', { cron: '0 2 * * *', timezone: 'Europe/Berlin' } as never, 'use timeZone'],
@@ -103,6 +109,35 @@ describe('a named timer', () => {
       name: 'InvalidInput',
       message: expect.stringContaining(reason),
     });
+  });
+
+  it('accepts past times, any delay, and a string with an offset', async () => {
+    const module = await start();
+    const times = [
+      { delayMs: -5 },
+      { delayMs: 0.5 },
+      { deliverAt: Date.UTC(1999, 0) },
+      { deliverAt: '2001-03-01T09:00:00+08:00' as never },
+    ];
+    for (const [at, options] of times.entries()) await module.get(RocketMQTimers).set(`${at}`, 'due', at, options);
+    await module.get(RocketMQTesting).advance(1000);
+    await module.get(RocketMQTesting).drain();
+    expect(await module.get(RocketMQTesting).published('due')).toHaveLength(4);
+  });
+
+  it('keeps the ticks of an unchanged interval despite a delay, and moves them to a given time', async () => {
+    const timers = (await start()).get(RocketMQTimers);
+    const dueAfter = async (options: TimerOptions) => {
+      await timers.set('sync', 'due', {}, { everyMs: DAY_MS, ...options });
+      return (await timers.get('sync'))?.dueAt;
+    };
+    const first = await dueAfter({ delayMs: HOUR_MS });
+    const deliverAt = new Date(Number(first) + HOUR_MS);
+    expect([await dueAfter({ delayMs: 0 }), await dueAfter({ delayMs: DAY_MS }), await dueAfter({ deliverAt })]).toEqual([
+      first,
+      first,
+      deliverAt,
+    ]);
   });
 
   it('takes typed topics of each type with their schemas', async () => {

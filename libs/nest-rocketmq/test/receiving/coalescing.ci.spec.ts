@@ -94,22 +94,36 @@ describe('a listener with coalesce: true', () => {
   });
 
   it.each(['queue', 'message'] as const)(
-    'calls once for the redelivered jobs that a long call kept waiting (by %s)',
+    'runs other jobs beside a long call, whose waiting jobs use no attempt and then share one call (by %s)',
     async (loadBalancing) => {
       const { listen, add, calls, seen } = await start();
       const finished = signal();
-      await listen(() => finished.fired, { loadBalancing });
+      await listen(({ id }) => (id === 'user' ? finished.fired : undefined), { loadBalancing, concurrency: 2, maxReconsumeTimes: 0 });
       await add(1).then(() => eventually(() => calls.length === 1));
-      // The jobs come back at different times, so none finds the copy of another in the retry topic.
-      for (const waiting of [1, 2]) {
-        await add(1);
-        await eventually(() => testing.advance(1000).then(() => seen.redelivered >= waiting));
-      }
+      await add(30);
+      await add(1, { id: 'other' }).then(() => eventually(() => calls.length === 2));
+      await testing.advance(40_000);
       finished.fire();
-      await eventually(() => testing.advance(1000).then(() => calls.length + seen.skipped === 3));
-      expect([calls.length, warnings]).toEqual([2, []]);
+      await drain();
+      expect([calls.map(({ id }) => id), seen, warnings]).toEqual([['user', 'other', 'user'], { skipped: 29, redelivered: 0 }, []]);
     },
   );
+
+  it('runs other jobs while another process has a key, and then calls once for the jobs of that key', async () => {
+    const more = { idempotent: { ...idempotent, store: new MemoryIdempotencyStore(), keyGroup: 'jobs' }, concurrency: 1 };
+    const [first, second] = [await start(), await start()];
+    const finished = signal();
+    await first.listen(() => finished.fired, more);
+    await first.add(1).then(() => eventually(() => first.calls.length === 1));
+    await first.registry.pause(topic);
+    await second.add(10);
+    await second.add(1, { id: 'other' });
+    await second.listen(undefined, { ...more, group: `${topic}-second` });
+    await eventually(() => second.calls.length === 1);
+    finished.fire();
+    await eventually(() => second.calls.length + second.seen.skipped === 12);
+    expect([second.calls.map(({ id }) => id), second.seen.redelivered, warnings]).toEqual([['other', 'user'], 0, []]);
+  });
 
   it('skips no job for a failed call, and runs its resent dead letter', async () => {
     const { app, listen, add, calls } = await start();

@@ -4,7 +4,7 @@ import { Injectable, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { createHash } from 'node:crypto';
 import type { DatabaseBackend } from '../../src/database/backend/database-backend.js';
-import { timerOf, timerRowOf } from '../../src/database/timers/timer-store.js';
+import type { TimerRow } from '../../src/database/timers/timer-store.js';
 import { RocketMQDatabase, RocketMQDatabaseModule, RocketMQListener, RocketMQModule, RocketMQTimers } from '../../src/index.js';
 import { BACKEND_TOKEN } from '../../src/rocketmq.tokens.js';
 import { openDatabase, type DatabaseKind } from './timers/database.js';
@@ -44,11 +44,9 @@ class Ticks {
 }
 
 function plant({ timers: { store } }: DatabaseBackend): void {
+  const withOwnTime = (row: TimerRow) => ({ ...row, content: row.content.replace(/"firedUntil":\d+/g, `"firedUntil":${Date.now()}`) });
   const transact = store.transact.bind(store);
-  store.transact = (work) =>
-    transact((rows) =>
-      work({ ...rows, put: (all) => rows.put(all.map((row) => timerRowOf({ ...timerOf(row), firedUntil: Date.now() }))) }),
-    );
+  store.transact = (work) => transact((rows) => work({ ...rows, put: (all) => rows.put(all.map(withOwnTime)) }));
 }
 
 async function main(): Promise<void> {

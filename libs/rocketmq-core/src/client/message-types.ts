@@ -202,6 +202,12 @@ export interface ConsumeContext {
    * @internal
    */
   putBack?(message: ReceivedMessage, isSuspect: boolean): void;
+  /**
+   * Like `putBack`, but the message waits outside the backlog, and takes no place. Only for a consumer without order.
+   * @returns the function that returns it to the backlog. Its result is false if the consumer no longer has the message
+   * @internal
+   */
+  setAside?(message: ReceivedMessage): () => boolean;
   /** Whether `signal` has fired. Unlike that property, this one does not create the signal. @internal */
   readonly isAborted?: boolean;
   /** Whether an earlier call has put the message back as a suspect. @internal */

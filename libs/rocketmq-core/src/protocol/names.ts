@@ -55,6 +55,12 @@ export const REVIVE_TOPIC_PREFIX = `${SYSTEM_TOPIC_PREFIX}REVIVE_LOG_`;
 /** Whether the offsets of the group are the progress of the broker itself, which no consumer commits. */
 export const isBrokerGroup = (group: string): boolean => group === TRANSACTION_GROUP || group === REVIVE_GROUP;
 
+/** Begins the topic and the group of a method with `@Scheduled`. Nothing waits for their ticks once the method has been removed. */
+export const SCHEDULED_PREFIX = 'nest-scheduled-';
+
+/** Whether a topic or a group belongs to such a method. It may have a namespace, or be the retry topic. */
+export const isScheduledName = (name: string): boolean => name.startsWith(SCHEDULED_PREFIX, name.lastIndexOf('%') + 1);
+
 /** A group that every broker knows, for tools. As Java: MixAll.TOOLS_CONSUMER_GROUP. */
 export const TOOLS_GROUP = 'TOOLS_CONSUMER';
 

@@ -1,5 +1,5 @@
 import type { ConsumerConnection, ConsumerRunningInfo } from 'rocketmq-core/client';
-import { isDlqTopic, versionName } from 'rocketmq-core/internal/protocol';
+import { isDlqTopic, isScheduledName, versionName } from 'rocketmq-core/internal/protocol';
 import { abandonedTransactions } from '../../server/routes/abandoned-transactions.js';
 import { problemsOfMember } from '../../server/routes/reported-problems.js';
 import { undecidedTransactions } from '../../server/routes/undecided-transactions.js';
@@ -103,7 +103,8 @@ async function noteAbsence({ admin, output }: Session, group: string): Promise<v
 
 async function problemRows(session: Session, group: string) {
   const members = session.itemsOf(await session.admin.members.ofGroup(group));
-  if (members.length === 0) await noteAbsence(session, group);
+  // The group of a removed schedule may keep its last tick.
+  if (members.length === 0 && !isScheduledName(group)) await noteAbsence(session, group);
   return members.flatMap((member) => {
     const { clientId, isUnresponsive } = member;
     if (isUnresponsive) session.fail(`the list is incomplete, because ${clientId} did not respond`, group);

@@ -1,5 +1,6 @@
 import {
   checkTimers,
+  KEY_FIELD,
   type DueEntry,
   type DueRange,
   type Move,
@@ -21,6 +22,14 @@ export type TimerDocument = { readonly _id: string } & Partial<Omit<TimerRow, 'n
 const PLAIN = { isolationLevel: 'READ COMMITTED' } as const;
 const LAST_CHARACTER = '\u{10FFFF}';
 
+const partOf = (text: unknown, separator: string, at: number) => ({ $arrayElemAt: [{ $split: [text, separator] }, at] });
+const KEY_TOKEN = partOf({ $ifNull: [partOf('$content', KEY_FIELD, 1), ''] }, '"', 0);
+
+const stagesFor = ({ prefix, shiftMs }: NonNullable<TimerStore['share']>): Document[] => [
+  { $match: { _id: { $gte: prefix, $lt: prefix + LAST_CHARACTER } } },
+  { $project: { dueAt: { $subtract: ['$dueAt', shiftMs] } } },
+];
+
 const rowsOf = (documents: readonly (TimerDocument | null | undefined)[]): TimerRow[] =>
   documents.flatMap((one) =>
     one?.content === undefined ? [] : { name: one._id, dueAt: one.dueAt ?? null, content: one.content, body: one.body as Buffer },
@@ -30,6 +39,7 @@ const rowsOf = (documents: readonly (TimerDocument | null | undefined)[]): Timer
 export class MongoTimers implements TimerStore {
   isRequired = false;
   obstacle: string | undefined;
+  share: TimerStore['share'];
 
   constructor(
     private readonly runner: MongoRunner,
@@ -42,7 +52,7 @@ export class MongoTimers implements TimerStore {
       const { obstacle } = this.runner.server;
       if (obstacle !== undefined) throw new Error(obstacle);
       await checkIndex();
-      this.outbox.timersCollection = this.timers.collectionName;
+      this.outbox.timers = { coll: this.timers.collectionName, stages: this.share === undefined ? [] : stagesFor(this.share) };
     });
   }
 
@@ -61,10 +71,11 @@ export class MongoTimers implements TimerStore {
     return runner.outside(() => runner.repeat(({ client }) => work(this.rowsOn(client)), PLAIN));
   }
 
-  due({ after, until, limit }: DueRange): Promise<DueEntry[]> {
+  due({ after, until, limit, keyTokens }: DueRange): Promise<DueEntry[]> {
     const $or = [{ dueAt: after.dueAt, _id: { $gt: after.name } }, { dueAt: { $gt: after.dueAt, $lte: until } }];
     const $project = { _id: 0, name: '$_id', dueAt: 1, size: { $binarySize: '$body' } };
-    const pipeline = [{ $match: { $or } }, { $sort: { dueAt: 1, _id: 1 } }, { $limit: limit }, { $project }];
+    const hasKey = keyTokens && { $expr: { $in: [KEY_TOKEN, { $literal: keyTokens }] } };
+    const pipeline = [{ $match: { $or, ...hasKey } }, { $sort: { dueAt: 1, _id: 1 } }, { $limit: limit }, { $project }];
     return this.runner.server.run((options) => this.timers.aggregate<DueEntry>(pipeline, { ...options, batchSize: limit + 1 }).toArray());
   }
 

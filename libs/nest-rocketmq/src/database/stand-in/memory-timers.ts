@@ -1,5 +1,5 @@
 import { isKept } from '../backend/buffered-transaction.js';
-import type { DueRange, Move, TimerRow, TimerRows, TimerStore } from '../timers/timer-store.js';
+import { KEY_FIELD, type DueRange, type Move, type TimerRow, type TimerRows, type TimerStore } from '../timers/timer-store.js';
 import type { Level, MemoryTransaction } from './memory-transaction.js';
 
 interface Lock {
@@ -55,9 +55,10 @@ export class MemoryTimers implements TimerStore {
     return [...this.committed.values()].reduce((first, { dueAt }) => Math.min(first, dueAt ?? Infinity), Infinity);
   }
 
-  due({ after, until, limit }: DueRange) {
-    const entries = [...this.committed.values()].flatMap(({ name, dueAt, body }) =>
-      dueAt === null ? [] : { name, dueAt, size: body.length },
+  due({ after, until, limit, keyTokens }: DueRange) {
+    const hasKey = (content: string) => keyTokens?.includes(content.split(KEY_FIELD)[1]?.split('"')[0] ?? '') ?? true;
+    const entries = [...this.committed.values()].flatMap(({ name, dueAt, content, body }) =>
+      dueAt === null || !hasKey(content) ? [] : { name, dueAt, size: body.length },
     );
     const found = entries.filter((entry) => entry.dueAt <= until && compareTimes(entry, after) > 0);
     return Promise.resolve(found.sort(compareTimes).slice(0, limit));

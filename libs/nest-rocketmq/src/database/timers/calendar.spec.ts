@@ -29,6 +29,21 @@ describe('a calendar', () => {
     ]);
   });
 
+  it.each([
+    ['0 9 ? * MON', '01-11T09:00'],
+    ['0 9 1-31 * *', '01-09T09:00'],
+    ['0 9 1-31 * 0-6', '01-09T09:00'],
+    ['0 9 L * *', '01-31T09:00'],
+    ['0 9 * * 1#3', '01-18T09:00'],
+    ['@monthly', '02-01T00:00'],
+  ])('accepts %s', (cron, first) => {
+    expect(ticks(calendarOf({ cron }, 0) as Calendar, '2027-01-08T09:30Z', 1)).toEqual([first]);
+  });
+
+  it('fires a tick in a gap that ends at midnight', () => {
+    expect(ticks({ cron: '0 23 * * *', timeZone: 'America/Nuuk' }, '2027-03-27T12:00Z', 2)).toEqual(['03-28T01:00', '03-29T00:00']);
+  });
+
   it('counts an interval from its first tick', () => {
     const calendar = { everyMs: 3_600_000, from: Date.parse('2027-01-08T10:07Z') };
     expect([ticks(calendar, '2027-01-01T00:00Z', 2), ticks(calendar, '2027-02-01T00:07Z', 1)]).toEqual([
@@ -45,6 +60,12 @@ describe('a calendar', () => {
     [{ cron: '0 0 * * *', everyMs: 1000 }, 'not both'],
     [{ everyMs: 1000, timeZone: 'UTC' }, 'only to a cron expression'],
     [{ everyMs: 0 }, 'everyMs'],
+    [{ cron: '0 0 9 ? * 2-6 *' }, 'more than six fields'],
+    [{ cron: '0 12 * * ? *' }, 'only the two fields for the day'],
+    [{ cron: '0 9 */1 * 1' }, 'full range'],
+    [{ cron: '0 9 1 * 1-7' }, 'full range'],
+    [{ cron: `${'1,'.repeat(500)}1 * * * *` }, 'more than 1000 characters'],
+    [{ everyMs: 1000, endDate: 1 }, 'no option endDate'],
   ])('refuses %j', (schedule, reason) => {
     expect(() => calendarOf(schedule, 0)).toThrow(reason);
   });

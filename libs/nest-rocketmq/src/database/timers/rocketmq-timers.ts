@@ -139,7 +139,7 @@ export class RocketMQTimers {
         });
         const storedAt = stored?.dueAt ?? undefined;
         const expect = (isCommitted = true) => {
-          if (isCommitted) parts.due.expect(storedAt ?? Infinity);
+          if (isCommitted) parts.due.expect(storedAt ?? Infinity, key);
         };
         if (access === undefined) expect();
         else access.transaction.onClose(expect);
@@ -195,7 +195,7 @@ export class RocketMQTimers {
   }
 
   private keyOf(name: string): string {
-    return `${this.parts.destinations.namespace}@${name}`;
+    return `${this.parts.scope}@${name}`;
   }
 
   /** @param prepare runs at once. Its error is reported like any other, and so fails the transaction of a call that is not awaited */

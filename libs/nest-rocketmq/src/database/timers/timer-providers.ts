@@ -1,8 +1,7 @@
 import type { Provider } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import type { RocketMQConnection } from '../../connection/rocketmq.connection.js';
-import type { RocketMQListenerRegistry } from '../../receiving/consumers/listener.registry.js';
-import { BACKEND_TOKEN, connectionToken, registryToken } from '../../rocketmq.tokens.js';
+import { BACKEND_TOKEN, connectionToken } from '../../rocketmq.tokens.js';
 import type { TimerParts } from './timer-parts.js';
 import { RocketMQTimers } from './rocketmq-timers.js';
 import { Schedules } from './schedules.js';
@@ -39,14 +38,9 @@ export const timerProviders = (name: string | undefined): Provider[] => [
   },
   {
     provide: TIMERS_CHECK,
-    inject: [BACKEND_TOKEN, connectionToken(name), registryToken(name), ModulesContainer],
-    useFactory(
-      { timers }: { timers: TimerParts },
-      connection: RocketMQConnection,
-      registry: RocketMQListenerRegistry,
-      modules: ModulesContainer,
-    ) {
-      connection.stores.schedules = new Schedules(connection, registry, timers);
+    inject: [BACKEND_TOKEN, connectionToken(name), ModulesContainer],
+    useFactory({ timers }: { timers: TimerParts }, connection: RocketMQConnection, modules: ModulesContainer) {
+      connection.stores.schedules = new Schedules(connection, timers);
       return {
         onModuleInit() {
           timers.store.isRequired ||= isInjected(modules, timers.store);

@@ -136,7 +136,7 @@ export function timersContract(start: StartStage): void {
     expect(await timers.get('report:7')).toMatchObject({ everyMs: 20_000, dueAt: first?.dueAt });
     expect(await sentAfter(31_000)).toEqual([2, 2]);
     expect(new Set((await messages()).map(({ messageId }) => messageId))).toEqual(new Set([first?.messageId, expect.any(String)]));
-    await timers.set('report:7', topic, 3, { cron: '0 0 1 1 *', timeZone: 'Asia/Shanghai', deliverAt: 0 });
+    await timers.set('report:7', topic, 3, { cron: '0 0 1 1 *', timeZone: 'Asia/Shanghai', deliverAt: Date.UTC(2000, 0) });
     expect((await timers.get('report:7'))?.dueAt.toISOString()).toMatch(/-12-31T16:00:00.000Z$/);
     expect([await timers.cancel('report:7'), await sentAfter(20_000)]).toEqual([true, [2, 2]]);
   });

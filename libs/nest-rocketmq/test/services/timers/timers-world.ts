@@ -4,11 +4,19 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RocketMQHealthIndicator, RocketMQHealthModule } from '../../../src/health/index.js';
-import { RocketMQDatabaseModule, RocketMQTimers, type RocketMQDatabaseOptions } from '../../../src/index.js';
+import {
+  RocketMQDatabaseModule,
+  RocketMQTimers,
+  type RocketMQConnectionOptions,
+  type RocketMQDatabaseOptions,
+} from '../../../src/index.js';
 import { RocketMQTesting, RocketMQTestingModule } from '../../../testing/index.js';
 import { compileNest } from '../../kit/compiled-nest.js';
 import { openDatabase, type DatabaseKind, type TestDatabase } from './database.js';
 import { searchTimers } from './search.js';
+
+/** For an application that uses the rows of other processes, as one outside a test does. */
+export const IN_PRODUCTION = { testRun: undefined };
 
 export interface Server {
   readonly url: string;
@@ -19,9 +27,10 @@ async function startService(
   testing: RocketMQTesting,
   options: Parameters<typeof RocketMQDatabaseModule.forRoot>[0],
   providers: Provider[],
+  rocketmq: RocketMQConnectionOptions,
 ) {
   const imports = [
-    RocketMQTestingModule.forRoot({ testing }),
+    RocketMQTestingModule.forRoot({ testing, options: rocketmq }),
     RocketMQDatabaseModule.forRoot(options),
     RocketMQHealthModule.register({ timeoutMs: 3_600_000 }),
   ];
@@ -72,8 +81,12 @@ export function timersWorld(kind: DatabaseKind, startServer: () => Promise<Serve
   beforeEach(async () => ([testing] = await Promise.all([RocketMQTesting.start({ topics: ['due', 'ticks'] }), database.reset()])));
   afterEach(() => stopAll().then(() => testing.stop()));
 
-  async function start(options: Partial<RocketMQDatabaseOptions> = { createTables: true }, providers: Provider[] = []) {
-    const service = await startService(testing, { ...options, adapter: database.adapter }, providers);
+  async function start(
+    options: Partial<RocketMQDatabaseOptions> = { createTables: true },
+    providers: Provider[] = [],
+    rocketmq: RocketMQConnectionOptions = {},
+  ) {
+    const service = await startService(testing, { ...options, adapter: database.adapter }, providers, rocketmq);
     apps.push(service.app);
     return service;
   }
@@ -82,7 +95,7 @@ export function timersWorld(kind: DatabaseKind, startServer: () => Promise<Serve
     const options = { createTables: true, keepSentMs: 3_600_000 };
     await start(options).then(stopAll);
     return searchTimers(
-      { kind, url: server.url, program, testing, database, finish: async () => (await start(options)).timers },
+      { kind, url: server.url, program, testing, database, finish: async () => (await start(options, [], IN_PRODUCTION)).timers },
       trustsClock,
     );
   };

@@ -1,9 +1,18 @@
 import { Injectable } from '@nestjs/common';
+import type { Clock } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/internal/testing';
-import { SEARCH_TIMEOUT_MS } from '../../../../rocketmq-core/test/kit/sizes.js';
-import { RocketMQConnection, RocketMQDatabase, RocketMQListener, RocketMQTemplate, RocketMQTimers } from '../../../src/index.js';
+import { itInLongSet, SEARCH_TIMEOUT_MS } from '../../../../rocketmq-core/test/kit/sizes.js';
+import {
+  RocketMQConnection,
+  RocketMQDatabase,
+  RocketMQListener,
+  RocketMQListenerRegistry,
+  RocketMQTemplate,
+  RocketMQTimers,
+} from '../../../src/index.js';
+import { RocketMQTesting } from '../../../testing/index.js';
 import type { DatabaseKind } from './database.js';
-import { timersWorld, type Server } from './timers-world.js';
+import { IN_PRODUCTION, timersWorld, type Server } from './timers-world.js';
 
 @Injectable()
 class Orders {
@@ -18,9 +27,107 @@ class Reports {
   }
 }
 
+const DAY_MS = 86_400_000;
+type World = ReturnType<typeof timersWorld>;
+
+function describeSharedTables(world: World): void {
+  const others: RocketMQTesting[] = [];
+  afterEach(() => world.stopAll().then(() => Promise.all(others.splice(0).map((testing) => testing.stop()))));
+  async function startOnOtherCluster(options: object = {}) {
+    const testing = await RocketMQTesting.start({ topics: ['due', 'ticks'] });
+    others.push(testing);
+    return { testing, ...(await world.start({ createTables: true }, [], { ...testing.connectionOptions, ...options })) };
+  }
+  const listen = async ({ app }: Awaited<ReturnType<World['start']>>) => {
+    const calls: unknown[] = [];
+    const listener = { id: 'report', topic: 'ticks', group: 'reports', schedule: { everyMs: DAY_MS }, idempotent: {} };
+    await app.get(RocketMQListenerRegistry).register({ ...listener, handler: (tick) => void calls.push(tick) });
+    return calls;
+  };
+
+  it('lets each test tick alike, and leaves the timers of a running application alone', async () => {
+    const running = await world.start({ createTables: true }, [], IN_PRODUCTION);
+    await running.timers.set('sync', 'due', 'running', { everyMs: DAY_MS / 2 });
+    const before = await running.timers.get('sync');
+    for (let count = 0; count < 2; count += 1) {
+      const test = await startOnOtherCluster();
+      const calls = await listen(test);
+      await test.timers.set('sync', 'due', 'test', { everyMs: DAY_MS / 2 });
+      await test.testing.advance(DAY_MS + 1000);
+      await test.testing.drain();
+      expect([calls.length, (await test.testing.published('due')).length, (await test.health()).status]).toEqual([1, 2, 'up']);
+    }
+    expect([(await running.timers.get('sync'))?.dueAt, (await running.health()).status]).toEqual([before?.dueAt, 'up']);
+  });
+
+  it('gives each of two clusters on one table its tick', async () => {
+    const real = world.testing.connectionOptions.client?.clock as Clock;
+    let skewMs = 0;
+    const options = { ...IN_PRODUCTION, client: { clock: clockWith(real, () => real.now() + skewMs) } };
+    const first = await listen(await world.start({ createTables: true }, [], options));
+    const second = await listen(await startOnOtherCluster(options));
+    skewMs = DAY_MS;
+    await eventually(() => first.length + second.length === 2);
+    expect(second).toEqual(first);
+  });
+}
+
+function describeCrowdsAndClocks(world: World, kind: DatabaseKind): void {
+  // MongoDB takes long to set that many timers.
+  (kind === 'mongodb' ? itInLongSet : it)('lets later timers overtake a crowd, with the earlier ones of their sharding key', async () => {
+    const { app, timers } = await world.start({ createTables: true, relay: false });
+    await world.testing.createTopic('crowd', 1);
+    const crowd = { deliverAt: world.testing.now() - DAY_MS };
+    await app.get(RocketMQDatabase).transaction(async () => {
+      await Promise.all(Array.from({ length: 3000 }, (_, at) => timers.set(`digest:${at}`, 'crowd', at, crowd)));
+      await timers.set('earlier', 'crowd', 'earlier', { ...crowd, shardingKey: 'a"b' });
+      await timers.set('other', 'crowd', 'other', { ...crowd, shardingKey: 'c' });
+    });
+    const soon = { deliverAt: world.testing.now() + DAY_MS };
+    await timers.set('later', 'crowd', 'later', { ...soon, shardingKey: 'a"b' });
+    await timers.set('plain', 'crowd', 'plain', soon);
+    // The relay's clock stands still at the time of these two, which have thus only just become due.
+    const real = world.testing.connectionOptions.client?.clock as Clock;
+    await world.start({}, [], { client: { clock: clockWith(real, () => soon.deliverAt) } });
+    await world.testing.drain({ timeoutMs: 60_000 });
+    const sent = (await world.testing.published('crowd')).map(({ payload }) => payload);
+    const beforeLastDigest = sent.slice(0, sent.indexOf(999)).filter((payload) => typeof payload === 'string');
+    expect([sent.length, beforeLastDigest.toSorted()]).toEqual([3004, ['earlier', 'later', 'plain']]);
+    expect(sent.indexOf('earlier')).toBeLessThan(sent.indexOf('later'));
+  });
+
+  it('continues a repeating timer after a clock that was ahead has been corrected, without repeating a tick', async () => {
+    const skew = { ms: 0 };
+    const real = world.testing.connectionOptions.client?.clock as Clock;
+    const client = { clock: clockWith(real, () => real.now() + skew.ms) };
+    const { timers, warnings } = await world.start({ createTables: true }, [Orders], { ...IN_PRODUCTION, client });
+    await timers.set('sync', 'due', {}, { everyMs: 20_000 });
+    const first = await timers.get('sync');
+    const sentAfter = async (skewMs: number, ms: number) => {
+      skew.ms = skewMs;
+      await world.testing.advance(ms);
+      return (await world.testing.published('due')).map(({ messageId }) => messageId);
+    };
+    await eventually(async () => (await sentAfter(DAY_MS, 1000)).length === 1);
+    await eventually(async () => (await sentAfter(0, 1000)).length === 1 && warnings.length > 0);
+    expect((await timers.get('sync'))?.dueAt.getTime()).toBe(Number(first?.dueAt) + 20_000);
+    await eventually(async () => new Set(await sentAfter(0, 5000)).size === 2);
+    expect(warnings).toEqual([expect.stringContaining('a clock that was ahead')]);
+  });
+}
+
+const clockWith = (real: Clock, now: () => number): Clock => ({
+  now,
+  monotonic: () => real.monotonic(),
+  after: real.after.bind(real),
+  nextTurn: real.nextTurn.bind(real),
+});
+
 export function describeTimers(kind: DatabaseKind, startServer: () => Promise<Server>): void {
   const world = timersWorld(kind, startServer);
   const { start, stopAll, search } = world;
+  describeSharedTables(world);
+  describeCrowdsAndClocks(world, kind);
 
   it(
     'sends each timer once unless it is cancelled, and each tick once, in three processes with kills and skewed clocks',

@@ -1,5 +1,5 @@
 import type { SqlFilterTable } from '../../filter/index.js';
-import { decodeRecord, isRetryTopic, lengthOf, printProperties, retryTopic, type Span } from '../../protocol/index.js';
+import { decodeRecord, isRetryTopic, isScheduledName, lengthOf, printProperties, retryTopic, type Span } from '../../protocol/index.js';
 import { forEachInSlices, nextTurn, type Clock } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import { filterOf, isTagExpression } from '../filtering/tag-filter.js';
@@ -131,7 +131,8 @@ export class BacklogScan {
   private async laggingQueues(): Promise<Iterable<LaggingQueue>> {
     const { offsets, store, clock } = this.parts;
     const waiting = new Map<string, Subscription>();
-    for (const one of allSubscriptions(this.parts).filter(({ isBroadcast }) => !isBroadcast))
+    const isAbandoned = ({ group, topic }: Subscription) => isScheduledName(group) && !isRead(group, topic, this.parts);
+    for (const one of allSubscriptions(this.parts).filter((each) => !each.isBroadcast && !isAbandoned(each)))
       // A group can stop before it has an offset in its retry topic.
       for (const topic of [one.topic, retryTopic(one.group)]) waiting.set(keyOf(topic, one.group), { ...one, topic });
     const queues = new Map<string, LaggingQueue>();

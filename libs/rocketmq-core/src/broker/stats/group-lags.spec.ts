@@ -11,7 +11,7 @@ const nextTurn = (callback: () => void) => new SystemClock().nextTurn(callback);
 const tablesWith = (find: () => TopicConfig) => ({
   topics: { find },
   groups: { find: () => ({}) as never },
-  consumers: { hasUnsubscribed: () => false },
+  consumers: { hasUnsubscribed: () => false, find: () => undefined },
 });
 
 describe('GroupLags', () => {
@@ -90,4 +90,12 @@ describe('GroupLags', () => {
     const oldestReadyMs = await store.storeTimeAt('Waiting', 0, 3);
     expect((await lags.collect()).find(({ group }) => group === 'W')).toMatchObject({ messages: 4, inflight: 2, ready: 2, oldestReadyMs });
   });
+});
+
+it('omits the lag of a schedule that has no consumers', async () => {
+  const offsets = new OffsetTable(() => 0);
+  for (const group of ['G', 'shop%nest-scheduled-sweep']) offsets.commit({ group, topic: 'TopicTest', queueId: 0 }, 0);
+  const store = { minQueueOffset: () => 0, maxQueueOffset: () => 1, storeTimeAt: () => Promise.resolve(1) };
+  const tables = tablesWith(() => ({ readQueueNums: 1 }) as TopicConfig);
+  expect(await new GroupLags(offsets, store, tables, { monotonic: () => 0, nextTurn }).collect()).toMatchObject([{ group: 'G' }]);
 });

@@ -1,4 +1,4 @@
-import type { TopicConfig } from '../../protocol/index.js';
+import { isScheduledName, type TopicConfig } from '../../protocol/index.js';
 import { mapInSlices, type Clock } from '../../runtime/index.js';
 import type { MessageStore } from '../../store/index.js';
 import type { ConsumerTable } from '../clients/consumer-table.js';
@@ -48,7 +48,7 @@ export function doneCountOf(
 export interface LagTables {
   readonly topics: Pick<TopicTable, 'find'>;
   readonly groups: Pick<GroupTable, 'find'>;
-  readonly consumers: Pick<ConsumerTable, 'hasUnsubscribed'>;
+  readonly consumers: Pick<ConsumerTable, 'hasUnsubscribed' | 'find'>;
 }
 
 const bothExist = (group: string, topic: string, { topics, groups }: LagTables): boolean =>
@@ -57,6 +57,10 @@ const bothExist = (group: string, topic: string, { topics, groups }: LagTables):
 /** Offsets can outlive their subscription, topic or group. A group without members still counts, because it may have crashed. */
 export const countsAsLag = (group: string, topic: string, tables: LagTables): boolean =>
   bothExist(group, topic, tables) && !tables.consumers.hasUnsubscribed(group, topic);
+
+/** The last tick of a method with `@Scheduled` may wait forever, which must not raise an alert. */
+const isRemovedSchedule = (group: string, { consumers }: LagTables): boolean =>
+  isScheduledName(group) && consumers.find(group) === undefined;
 
 const earlier = (a: number | undefined, storedMs = -1): number | undefined => (storedMs > 0 ? Math.min(a ?? Infinity, storedMs) : a);
 
@@ -90,7 +94,7 @@ export class GroupLags {
     const pairs = this.offsets.pairs();
     const inTurn = [...pairs.slice(this.firstIndex), ...pairs.slice(0, this.firstIndex)];
     const lags = await mapInSlices(this.clock, inTurn, ({ topic, group }) =>
-      bothExist(group, topic, this.tables) ? this.lagOf(topic, group) : undefined,
+      bothExist(group, topic, this.tables) && !isRemovedSchedule(group, this.tables) ? this.lagOf(topic, group) : undefined,
     );
     const firstUnread = lags.findIndex((lag) => lag?.lacksTimes);
     if (firstUnread > 0) this.firstIndex = (this.firstIndex + firstUnread) % pairs.length;

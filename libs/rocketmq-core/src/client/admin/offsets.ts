@@ -90,11 +90,21 @@ export class OffsetAdmin {
     return this.resets.correction(group, topic, options);
   }
 
-  /** The committed offset of a group. @returns undefined when the broker has none */
-  async consumerOffset(group: string, queue: MessageQueue, limits: AdminCallLimits = {}): Promise<number | undefined> {
+  /**
+   * The committed offset of a group.
+   * @param options without `onlyCommitted`, the broker may report 0 for a young queue in which the group has no offset
+   * @returns undefined when the broker has none
+   */
+  async consumerOffset(
+    group: string,
+    queue: MessageQueue,
+    options: AdminCallLimits & { readonly onlyCommitted?: boolean } = {},
+  ): Promise<number | undefined> {
+    const { onlyCommitted = false, ...limits } = options;
     const address = await this.addressOf(queue, limits);
+    const header = { consumerGroup: group, ...queueHeader(queue), ...(onlyCommitted && { setZeroIfNotFound: false }) };
     try {
-      return (await this.call.broker(address, QueryConsumerOffset, { consumerGroup: group, ...queueHeader(queue) }, limits)).header.offset;
+      return (await this.call.broker(address, QueryConsumerOffset, header, limits)).header.offset;
     } catch (error) {
       if (isCallRefused(error) && error.responseCode === ResponseCode.QUERY_NOT_FOUND) return undefined;
       throw error;

@@ -1,3 +1,4 @@
+import { KEY_FIELD } from '../../timers/timer-store.js';
 import { rowsOf, type Query } from '../base/database-adapter.js';
 import type { TimerSql } from '../base/dialect.js';
 import { dueEntriesIn, likePrefix, timerRowsIn } from '../base/timer-sql.js';
@@ -6,6 +7,7 @@ import { BINARY_ID, rowsByKey } from './mysql-sql.js';
 const COLUMNS = 'name, CAST(due_at AS CHAR) AS due_at, content, body';
 const TIME = 'CAST(? AS SIGNED)';
 const EXISTS = 'SELECT 1 AS one FROM information_schema.tables WHERE table_schema = IFNULL(?, DATABASE()) AND table_name = ?';
+const KEY_TOKEN = `SUBSTRING_INDEX(SUBSTRING(content, LOCATE('${KEY_FIELD}', content) + ${KEY_FIELD.length}), '"', 1)`;
 
 const hexOf = (text: string) => Buffer.from(text).toString('hex');
 
@@ -46,11 +48,12 @@ export function timers(table: string): TimerSql {
       const select = `SELECT ${COLUMNS} FROM ${table} FORCE INDEX (PRIMARY) WHERE ${range} ORDER BY name LIMIT ${limit}`;
       return timerRowsIn(await query(select, [hexOf(likePrefix(prefix)), hexOf(after)]));
     },
-    async due(query, { after, until, limit }) {
+    async due(query, { after, until, limit, keyTokens = [] }) {
+      const hasKey = keyTokens.length === 0 ? '' : ` AND ${KEY_TOKEN} IN (${keyTokens.map(() => BINARY_ID).join(', ')})`;
       const range = `(due_at = ${after.dueAt} AND name > ${BINARY_ID} OR due_at > ${after.dueAt}) AND due_at <= ${Math.trunc(until)}`;
       const select = `SELECT name, CAST(due_at AS CHAR) AS due_at, LENGTH(body) AS size FROM ${table} AS timer FORCE INDEX (by_time)
-        WHERE ${range} ORDER BY timer.due_at, name LIMIT ${limit}`;
-      return dueEntriesIn(await query(select, [hexOf(after.name)]));
+        WHERE ${range}${hasKey} ORDER BY timer.due_at, name LIMIT ${limit}`;
+      return dueEntriesIn(await query(select, [after.name, ...keyTokens].map(hexOf)));
     },
     lockDue: async (query, names, nowMs) =>
       timerRowsIn(await query(`SELECT ${COLUMNS} FROM ${at(names)} FOR UPDATE SKIP LOCKED`, names.map(hexOf))).filter(

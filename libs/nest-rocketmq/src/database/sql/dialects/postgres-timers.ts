@@ -1,4 +1,4 @@
-import type { TimerRow } from '../../timers/timer-store.js';
+import { KEY_FIELD, type TimerRow } from '../../timers/timer-store.js';
 import { rowsOf } from '../base/database-adapter.js';
 import type { TimerSql } from '../base/dialect.js';
 import { dueEntriesIn, likePrefix, timerRowsIn } from '../base/timer-sql.js';
@@ -23,8 +23,9 @@ export function timers(table: string): TimerSql {
     FROM json_to_recordset($1::text::json) AS given (name text, due_at bigint, content text, body text) WHERE ${condition}
     ON CONFLICT (name) DO UPDATE SET due_at = excluded.due_at, content = excluded.content, body = excluded.body`;
   const list = `${select} WHERE ${NAME} LIKE $1::text ESCAPE '!' AND ${NAME} > $2::text AND due_at IS NOT NULL ORDER BY ${NAME} LIMIT $3::int`;
-  const due = `SELECT name, due_at::text AS due_at, octet_length(body) AS size FROM ${table} AS timer
-    WHERE (timer.due_at, ${NAME}) > ($1::text::bigint, $2::text) AND timer.due_at <= $3::text::bigint ORDER BY timer.due_at, ${NAME} LIMIT $4::int`;
+  const due = (condition: string) => `SELECT name, due_at::text AS due_at, octet_length(body) AS size FROM ${table} AS timer
+    WHERE (timer.due_at, ${NAME}) > ($1::text::bigint, $2::text) AND timer.due_at <= $3::text::bigint${condition} ORDER BY timer.due_at, ${NAME} LIMIT $4::int`;
+  const hasKey = ` AND split_part(split_part(content, '${KEY_FIELD}', 2), '"', 1) IN (SELECT json_array_elements_text($5::text::json))`;
   // The addition keeps the planner from reading all due rows through the index of the times.
   const lockDue = `${select} WHERE name = ${NAMES} AND timer.due_at + 0 <= $2::text::bigint ORDER BY timer.due_at, ${NAME} FOR UPDATE SKIP LOCKED`;
   return {
@@ -40,7 +41,10 @@ export function timers(table: string): TimerSql {
     delete: (query, names) => query(`DELETE FROM ${table} WHERE name = ${NAMES}`, [JSON.stringify(names)]),
     get: async (query, name) => timerRowsIn(await query(`${select} WHERE name = $1::text`, [name]))[0],
     list: async (query, { prefix, after, limit }) => timerRowsIn(await query(list, [likePrefix(prefix), after, limit])),
-    due: async (query, { after, until, limit }) => dueEntriesIn(await query(due, [String(after.dueAt), after.name, String(until), limit])),
+    async due(query, { after, until, limit, keyTokens }) {
+      const values = [String(after.dueAt), after.name, String(until), limit];
+      return dueEntriesIn(await (keyTokens ? query(due(hasKey), [...values, JSON.stringify(keyTokens)]) : query(due(''), values)));
+    },
     lockDue: async (query, names, nowMs) => timerRowsIn(await query(lockDue, [JSON.stringify(names), String(nowMs)])),
   };
 }

@@ -4,7 +4,7 @@ import type { BatchResult, ConsumeContext, OutageReport, ReceivedMessage, Reques
 import { attemptOf, messageIdOf, receivedMessage } from '../../../received-message.js';
 import type { DeliveryParts } from './delivery.js';
 import type { DeliveryRun } from './delivery-run.js';
-import type { CachedMessage } from './process-queue.js';
+import type { CachedMessage, DeliveryQueue } from './process-queue.js';
 import { SKIPPED, type Verdict, type Verdicts, verdictsOf } from './verdicts.js';
 
 type ListenerCallParts = Pick<DeliveryParts, 'group' | 'listener' | 'figures' | 'repeats' | 'callers' | 'logger'>;
@@ -23,6 +23,14 @@ class ReadMessages {
     readonly unreadable: ReadonlySet<CachedMessage> | undefined,
   ) {}
 }
+
+/** A function of its own, so that a message that waits does not keep its call alive. */
+const resumerOf = (cached: CachedMessage, processQueue: DeliveryQueue) => (): boolean => {
+  const { aside } = cached;
+  cached.aside = undefined;
+  aside?.resume?.();
+  return !cached.done && !processQueue.dropped;
+};
 
 /**
  * `signal` is made at its first use, and is an own property, so that a spread copies it. All contexts share its getter: V8 allocates a new
@@ -80,6 +88,14 @@ class CallContext implements ConsumeContext {
     if (cached === undefined) return;
     (this.#messages.putBack ??= new Set()).add(message);
     if (isSuspect) cached.wasInFailedBatch = true;
+  }
+
+  setAside(message: ReceivedMessage): () => boolean {
+    const cached = this.#cachedOf(message);
+    if (cached === undefined) return () => false;
+    this.putBack(message, false);
+    cached.aside = {};
+    return resumerOf(cached, this.#messages.run.processQueue);
   }
 
   isSuspect(message: ReceivedMessage): boolean {

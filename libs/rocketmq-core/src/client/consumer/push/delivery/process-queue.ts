@@ -20,6 +20,8 @@ export interface CachedMessage {
   readonly isInterrupted?: boolean;
   /** Whether the listener has put the message back, because it was in a batch that failed. */
   wasInFailedBatch?: boolean;
+  /** Set while the listener has set the message aside. It has `resume` once the call has ended. */
+  aside?: { resume?: () => void } | undefined;
   /** How long an ordered message waits before its next call, after a failure that has used no attempt. */
   holdMs?: number | undefined;
   /** Why the last call of an ordered message failed. */
