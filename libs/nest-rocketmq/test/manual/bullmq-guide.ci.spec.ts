@@ -1,6 +1,7 @@
 import 'reflect-metadata';
 import { Injectable, Logger, type LoggerService, type ModuleMetadata } from '@nestjs/common';
 import { Test, type TestingModule } from '@nestjs/testing';
+import { eventually } from 'rocketmq-core/internal/testing';
 import {
   Idempotent,
   Reject,
@@ -12,7 +13,8 @@ import {
 import { RocketMQTesting, RocketMQTestingModule } from '../../testing/index.js';
 import { getQueueToken, InjectQueue, Queue, RocketMQQueueModule } from '../recipes/bullmq-queue.js';
 import { Arrivals } from '../kit/listening.js';
-import { CurrentJob, jobId, type Job } from '../recipes/bullmq-job.js';
+import { FailedMails } from '../recipes/bullmq-failed.js';
+import { CurrentJob, jobId, UnrecoverableError, type Job } from '../recipes/bullmq-job.js';
 import { Mailer, MailProcessor } from '../recipes/bullmq-processor.js';
 
 @Injectable()
@@ -158,13 +160,60 @@ describe('the guide for BullMQ users', () => {
     expect(queueWarnings).toEqual([]);
   });
 
-  it('warns once about each option that it ignores', async () => {
-    const { queue } = await startQueue([], { prefix: 'shop', defaultJobOptions: { removeOnComplete: true } });
-    const options = { jobId: 'a', deduplication: { id: 'a' }, attempts: 3, lifo: undefined, delay: 1000, priority: 1 };
-    await queue.add('welcome', {}, options);
-    await queue.add('welcome', {}, { ...options, delay: 0 });
-    const named = queueWarnings.map((text) => text.split(' ')[0]);
-    expect(named).toEqual(['prefix', 'deduplication', 'attempts', 'jobId']);
+  it.each([
+    [[], ['attempts', 'jobId']],
+    [['attempts', 'jobId'], []],
+  ])('warns once about the options that are left to the listener, except for %j', async (handled, named) => {
+    const { queue } = await startQueue([], { prefix: 'shop', handled, defaultJobOptions: { removeOnComplete: true } });
+    const options = { jobId: 'a', attempts: 3, lifo: undefined, keepLogs: 5, priority: 1 };
+    for (const delay of [1000, 0, 0]) await queue.add('welcome', {}, { ...options, delay });
+    expect(queueWarnings.map((text) => text.split(' ')[0])).toEqual(named);
+  });
+
+  it.each<[object, string]>([
+    [{ lifo: true }, 'lifo'],
+    [{ parent: { id: '1', queue: 'orders' } }, 'parent'],
+    [{ repeat: { every: 1000, limit: 3 } }, 'limit'],
+    [{ repeat: { pattern: '* * * * *', endDate: new Date() } }, 'endDate'],
+    [{ deduplication: { id: 'a', ttl: 5000 } }, 'deduplication with a ttl'],
+  ])('refuses %j', async (options, reason) => {
+    const { queue } = await startQueue();
+    await expect(queue.add('welcome', {}, options)).rejects.toThrow(`does not support ${reason}`);
+  });
+
+  it('keeps or replaces a delayed job with the same deduplication id, and finds it until it runs', async () => {
+    const { app, queue } = await startQueue([AnyMail]);
+    for (const edit of [1, 2]) {
+      await queue.add('kept', edit, { delay: 5000, deduplication: { id: 'a' } });
+      await queue.add('replaced', edit, { delay: 5000, deduplication: { id: 'b', ttl: 5000, extend: true, replace: true } });
+    }
+    expect([await queue.getJob('a'), await queue.getJob('b')]).toMatchObject([
+      { name: 'kept', data: 1 },
+      { name: 'replaced', data: 2 },
+    ]);
+    await testing.advance(6000);
+    await testing.drain();
+    expect([app.get(AnyMail).jobs.items.length, await queue.getJob('a'), queueWarnings]).toEqual([2, undefined, []]);
+  });
+
+  it('runs a job with repeat only at its times, however often it is added, until it is removed', async () => {
+    const { app, queue } = await startQueue([AnyMail]);
+    const repeat = { every: 3_600_000 };
+    await queue.add('purge', {}, { repeat: { pattern: '0 2 29 2 *' } });
+    await queue.add('sweep', {}, { repeat });
+    await queue.add('sweep', {}, { repeat });
+    await testing.advance(repeat.every);
+    expect(await queue.removeRepeatable('sweep', repeat)).toBe(true);
+    await testing.drain();
+    expect(app.get(AnyMail).jobs.items).toMatchObject([{ name: 'sweep' }]);
+  });
+
+  it('gives a job that has failed for good to its hook', async () => {
+    const welcome = () => Promise.reject(new UnrecoverableError('unknown address'));
+    const { queue } = await startQueue([MailProcessor, FailedMails, { provide: Mailer, useValue: { welcome } }]);
+    await queue.add('welcome', { to: 'ada@example.org' });
+    await eventually(() => testing.advance(1000).then(() => queueWarnings.length > 0));
+    expect(queueWarnings).toEqual(['no mail was sent to ada@example.org']);
   });
 
   it('lets waiting jobs with one id share a call, even if it contains spaces, and frees the id afterwards', async () => {

@@ -8,18 +8,29 @@ import {
 } from 'nest-rocketmq';
 import { randomUUID } from 'node:crypto';
 
-export interface JobsOptions {
-  readonly jobId?: string;
-  readonly delay?: number;
-  readonly priority?: number;
-  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- as in BullMQ
-  readonly [ignored: string]: any;
-}
-
 interface Repeat {
   readonly pattern?: string;
   readonly tz?: string;
   readonly every?: number;
+  readonly startDate?: Date | number;
+  readonly key?: string;
+}
+
+interface Deduplication {
+  readonly id: string;
+  readonly ttl?: number;
+  readonly extend?: boolean;
+  readonly replace?: boolean;
+}
+
+export interface JobsOptions {
+  readonly jobId?: string;
+  readonly delay?: number;
+  readonly priority?: number;
+  readonly repeat?: Repeat;
+  readonly deduplication?: Deduplication;
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- as in BullMQ
+  readonly [other: string]: any;
 }
 
 interface Template {
@@ -31,8 +42,21 @@ interface Template {
 interface QueueOptions {
   readonly name: string;
   readonly defaultJobOptions?: JobsOptions;
+  /** The options that the listener handles, and that need no warning. */
+  readonly handled?: readonly ('attempts' | 'backoff' | 'jobId')[];
   readonly [ignored: string]: unknown;
 }
+
+const OF_LISTENER = ['attempts', 'backoff', 'jobId'];
+const HARMLESS =
+  /^(removeOn(Complete|Fail)|keepLogs|stackTraceLimit|telemetry)$/;
+
+const keyOf = (name: string, repeat: Repeat, jobId = '') =>
+  repeat.key ??
+  [name, jobId, repeat.tz, repeat.pattern, repeat.every].join(':');
+
+const rankOf = (priority: number | undefined) =>
+  priority === undefined ? {} : { priority: Math.max(0, 7 - priority) };
 
 /** The name of the queue is the topic and the consumer group. */
 export class Queue<
@@ -42,32 +66,42 @@ export class Queue<
 > {
   readonly name: string;
   private readonly defaults?: JobsOptions;
-  // Add 'jobId' here when your listeners coalesce jobs.
-  private readonly warned = new Set(['removeOnComplete', 'removeOnFail']);
+  private readonly warned: Set<string>;
 
   constructor(
     private readonly template: RocketMQTemplate,
     private readonly connection: RocketMQConnection,
     private readonly timers: RocketMQTimers,
-    { name, defaultJobOptions, ...ignored }: QueueOptions,
+    { name, defaultJobOptions, handled }: QueueOptions,
   ) {
     this.name = name;
     this.defaults = defaultJobOptions;
-    this.warnAbout(ignored);
+    this.warned = new Set(handled);
   }
 
   async add(name: Name, data = {} as Data, options?: JobsOptions) {
-    const all: JobsOptions = { ...this.defaults, ...options };
-    const { delay = 0, priority, jobId, ...ignored } = all;
-    this.warnAbout(delay > 0 ? ignored : { ...ignored, jobId });
-    const id = jobId ?? randomUUID();
-    const message = {
-      tag: name,
-      keys: id,
-      ...(priority !== undefined && { priority: Math.max(0, 7 - priority) }),
-    };
+    const { repeat, ...all }: JobsOptions = { ...this.defaults, ...options };
+    if (repeat) return this.addRepeated(name, data, repeat, all);
+    const { delay = 0, priority, jobId, deduplication, ...others } = all;
+    const {
+      id: givenId = jobId,
+      ttl = delay,
+      extend,
+      replace,
+      ...more
+    } = deduplication ?? {};
+    this.check({
+      ...others,
+      ...more,
+      'deduplication with a ttl other than the delay': ttl !== delay,
+      'deduplication that extends without replacing': extend && !replace,
+      'deduplication with another jobId': (jobId ?? givenId) !== givenId,
+      jobId: delay > 0 ? undefined : givenId,
+    });
+    const id = givenId ?? randomUUID();
+    const message = { tag: name, keys: id, ...rankOf(priority) };
     if (delay > 0) {
-      const timer = { ...message, delayMs: delay, keepExisting: true };
+      const timer = { ...message, delayMs: delay, keepExisting: !replace };
       await this.timers.set(`${this.name}:${id}`, this.name, data, timer);
     } else await this.template.send(this.name, data, message);
     return { id, name, data };
@@ -84,21 +118,38 @@ export class Queue<
     return Number(await this.timers.cancel(`${this.name}:${jobId}`));
   }
 
+  /** Finds a job only while it is delayed. */
+  async getJob(id: string) {
+    const timer = await this.timers.get(`${this.name}:${id}`);
+    if (timer === undefined) return undefined;
+    const data = (await timer.readPayload()) as Data;
+    const getState = () => Promise.resolve('delayed');
+    const remove = () => this.remove(id);
+    return { id, name: timer.tag as Name, data, getState, remove };
+  }
+
   async upsertJobScheduler(
     id: string,
-    { pattern: cron, tz, every: everyMs, ...ignored }: Repeat,
-    { name = id, data = {}, opts }: Template = {},
+    { pattern: cron, tz, every: everyMs, startDate, ...others }: Repeat,
+    { name = id, data = {}, opts: { priority, ...opts } = {} }: Template = {},
   ) {
-    this.warnAbout({ ...ignored, ...opts });
+    this.check({ ...others, ...opts });
     const localZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-    const timeZone = cron && (tz ?? localZone);
-    const set = (more = {}) => {
-      const timer = { cron, timeZone, everyMs, tag: name, keys: id, ...more };
-      return this.timers.set(`${this.name}/${id}`, this.name, data, timer);
-    };
-    // As in BullMQ, a new interval begins with a job.
-    if (everyMs && (await set({ delayMs: 0, keepExisting: true }))) return;
-    await set();
+    await this.timers.set(`${this.name}/${id}`, this.name, data, {
+      cron,
+      timeZone: cron && (tz ?? localZone),
+      everyMs,
+      deliverAt: startDate,
+      // As in BullMQ, a new interval begins with a job.
+      delayMs: everyMs && !startDate ? 0 : undefined,
+      tag: name,
+      keys: id,
+      ...rankOf(priority),
+    });
+  }
+
+  removeRepeatable(name: Name, repeat: Repeat, jobId?: string) {
+    return this.removeJobScheduler(keyOf(name, repeat, jobId));
   }
 
   removeJobScheduler(id: string) {
@@ -113,11 +164,29 @@ export class Queue<
     return { waiting, failed: letters?.pending ?? 0 };
   }
 
-  private warnAbout(ignored: object) {
-    for (const [option, value] of Object.entries(ignored)) {
-      if (value === undefined || this.warned.has(option)) continue;
+  private async addRepeated(
+    name: Name,
+    data: Data,
+    repeat: Repeat,
+    { jobId, ...opts }: JobsOptions,
+  ) {
+    const id = keyOf(name, repeat, jobId);
+    const { every } = repeat;
+    // This kind of interval ticks at its multiples.
+    const startDate = every && Date.now() - (Date.now() % every);
+    const times = { startDate, ...repeat, key: undefined };
+    await this.upsertJobScheduler(id, times, { name, data, opts });
+    return { id, name, data };
+  }
+
+  /** Refuses the options that would change when or whether a job runs. */
+  private check(options: object) {
+    for (const [option, value] of Object.entries(options)) {
+      if (!value || HARMLESS.test(option) || this.warned.has(option)) continue;
+      if (!OF_LISTENER.includes(option))
+        throw new Error(`the queue ${this.name} does not support ${option}`);
       this.warned.add(option);
-      Logger.warn(`${option} is ignored`, `Queue ${this.name}`);
+      Logger.warn(`${option} is left to the listener`, `Queue ${this.name}`);
     }
   }
 }
