@@ -8,7 +8,7 @@ import { hasMethods, wrapMethod, type Method, type Methods } from './pools.js';
 export interface Kysely extends Methods<'transaction' | 'withoutPlugins'> {
   readonly isTransaction: boolean;
   connection(): { execute(work: () => Promise<unknown>): Promise<unknown> };
-  getExecutor(): { readonly adapter: object };
+  getExecutor(): { readonly adapter: object; withConnectionProvider(provider: object): object };
 }
 
 type Builder = Methods<'execute'>;

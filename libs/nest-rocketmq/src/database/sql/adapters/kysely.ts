@@ -23,6 +23,7 @@ export interface KyselyDialect {
 /** What `kyselyAdapter` finds through an instance. */
 interface Seam {
   readonly pool: KyselyPool;
+  readonly dialect: object;
   /** While it is set, the driver lends this connection, whose transaction is already open. */
   opened?: LentConnection | undefined;
 }
@@ -78,7 +79,7 @@ export function kyselyDialect<Dialect extends KyselyDialect>(dialect: Dialect, p
   // The constructor of Kysely creates the driver first.
   let seam: Seam;
   const createDriver = () => {
-    seam = { pool: new KyselyPool(name, unproxied(pool)) };
+    seam = { dialect, pool: new KyselyPool(name, unproxied(pool)) };
     return wrapDriver(dialect.createDriver() as Driver, seam);
   };
   const createAdapter = () => Object.defineProperty(dialect.createAdapter(), SEAM, { value: seam });
@@ -95,11 +96,14 @@ export const kyselyPoolOf = (db: Kysely): object | undefined => seamOf(db)?.pool
 function transactionOn(db: Kysely, seam: Seam, view: unknown): Promise<object> {
   const { transaction } = Object.getPrototypeOf(db) as Kysely;
   return new Promise((resolve, reject) => {
+    const lent = new LentConnection(view as DriverConnection);
     const keep = (opened: object) => {
-      resolve(opened);
+      // Kysely's own object queues its statements, so one that waits in the gate for an inner transaction would hold back those of that transaction.
+      const executor = db.getExecutor().withConnectionProvider({ provideConnection: (use: (connection: object) => unknown) => use(lent) });
+      resolve(Reflect.construct(opened.constructor, [{ config: {}, driver: {}, dialect: seam.dialect, executor }]) as object);
       return new Promise(ignore);
     };
-    seam.opened = new LentConnection(view as DriverConnection);
+    seam.opened = lent;
     const running = (transaction.call(db) as Methods<'execute'>).execute(keep) as Promise<unknown>;
     seam.opened = undefined;
     running.catch(reject);
