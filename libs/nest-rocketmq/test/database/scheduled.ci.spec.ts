@@ -22,11 +22,13 @@ const DAY_MS = 86_400_000;
 const apps: TestingModule[] = [];
 let testing: RocketMQTesting;
 
+/** The next multiple of a minute is then far enough for the start of an application. */
+const passToMinute = () => testing.advance(MINUTE_MS - (testing.now() % MINUTE_MS));
+
 beforeEach(async () => {
   Logger.overrideLogger(false);
   testing = await RocketMQTesting.start({ topics: ['ticks'] });
-  // The next multiple of a minute is then far enough for the start of an application.
-  await testing.advance(MINUTE_MS - (testing.now() % MINUTE_MS));
+  await passToMinute();
 });
 afterEach(async () => {
   await Promise.all(apps.splice(0).map((app) => app.close()));
@@ -107,6 +109,20 @@ describe('a method with @Scheduled', () => {
     expect([frequent.calls.length, rare.calls]).toEqual([5, []]);
     for (const { problems } of [frequent, rare])
       expect(await problems()).toEqual([expect.stringContaining('also has a schedule named sweep')]);
+  });
+
+  it('merges its waiting ticks on a hosted cluster, without a warning', async () => {
+    await testing.stop();
+    testing = await RocketMQTesting.start({ hosted: true });
+    const finished = signal();
+    await passToMinute();
+    const { calls, warnings, problems } = await startJob(() => finished.fired);
+    await testing.advance(3 * MINUTE_MS);
+    finished.fire();
+    await testing.drain();
+    // The broker shares the log, and reports the optional requests that it refuses.
+    const ofApplication = warnings.filter((text) => !/requests? (was|were) refused/.test(text));
+    expect([calls.length, ofApplication, await problems()]).toEqual([2, [], []]);
   });
 
   it('needs a name and a schedule', () => {

@@ -28,21 +28,29 @@ export class CacheBudget {
   /** The topics in which an empty queue has found no room since the last pull. */
   readonly contended = new Set<string>();
 
-  /** @param accounts those of all consumers that share the budget */
+  readonly own = new Set<CacheAccount>();
+
+  /** @param accounts those of all consumers that share the budget, except idle ones, so that a pull does not cost more with each queue */
   constructor(
     readonly clock: Pick<Clock, 'monotonic'>,
     private readonly sizeMib = CACHE_MIB,
     readonly accounts = new Set<CacheAccount>(),
   ) {}
 
-  bytesMax(othersBytes: number): number {
+  /** @param bytesOf is asked about the accounts of the other consumers */
+  bytesMax(bytesOf: (account: CacheAccount) => number): number {
     const bytes = this.sizeMib * MIB;
+    let othersBytes = 0;
+    for (const account of this.accounts) {
+      if (othersBytes >= bytes) break;
+      if (!this.own.has(account)) othersBytes += bytesOf(account);
+    }
     return Math.max(bytes - othersBytes, Math.min(bytes, GUARANTEED_BYTES));
   }
 
   open(cache: CacheUsage, queue: MessageQueue): CacheAccount {
     const account = new CacheAccount(this, cache, queue);
-    this.accounts.add(account);
+    this.own.add(account);
     return account;
   }
 }
@@ -68,19 +76,19 @@ export class CacheAccount {
     const nowMs = budget.clock.monotonic();
     this.reservedAtMs = -Infinity;
     let usedBytes = 0;
-    let othersBytes = 0;
     let topicBytes = 0;
-    for (const account of budget.accounts) {
+    for (const account of budget.own) {
       const bytes = account.bytesAt(nowMs, brokerName);
-      if (account.budget === budget) usedBytes += bytes;
-      else othersBytes += bytes;
-      if (account.budget === budget && account.queue.topic === topic) topicBytes += bytes;
+      usedBytes += bytes;
+      if (account.queue.topic === topic) topicBytes += bytes;
     }
     const part = this.cache.count > 0 ? PREFETCH_PART : 1;
-    const freeBytes = Math.max(budget.bytesMax(othersBytes) * part - usedBytes, GUARANTEED_TOPIC_BYTES * part - topicBytes);
+    const bytesMax = budget.bytesMax((account) => account.bytesAt(nowMs, brokerName));
+    const freeBytes = Math.max(bytesMax * part - usedBytes, GUARANTEED_TOPIC_BYTES * part - topicBytes);
     // A queue may have as much as is still free: one busy queue gets half, and many get equal parts.
     const hasRoom = this.cache.count > 0 ? this.bytesAt(nowMs, brokerName) < freeBytes : this.takeTurn(freeBytes <= 0);
     if (hasRoom) this.reservedAtMs = nowMs;
+    this.setIdle(this.cache.count === 0 && (!hasRoom || this.expectedBytes === 0));
     return hasRoom;
   }
 
@@ -88,6 +96,7 @@ export class CacheAccount {
     this.reservedAtMs = -Infinity;
     this.expectedBytes = 0;
     if (outcome.kind !== 'found') return;
+    this.setIdle(false);
     const { messages, nextOffset, bounds } = outcome;
     const [first] = messages;
     if (first === undefined) return;
@@ -96,7 +105,14 @@ export class CacheAccount {
   }
 
   close(): void {
-    this.budget.accounts.delete(this);
+    this.budget.own.delete(this);
+    this.setIdle(true);
+  }
+
+  private setIdle(isIdle: boolean): void {
+    const { accounts, own } = this.budget;
+    if (isIdle || !own.has(this)) accounts.delete(this);
+    else accounts.add(this);
   }
 
   /** A queue that has just freed room waits once, or it would take that room again until its backlog has ended. */
