@@ -51,10 +51,14 @@ function checkedProblem(entry: unknown): ApplicationProblem[] {
   return [{ kind, text, ...details }];
 }
 
+/** The console reads these texts in the process of `rocketmq serve`, and a longer one could exhaust its memory. */
+const PROBLEMS_TEXT_MAX = 2 * 1024 * 1024;
+
 /** Reads the problems in a consumer's running info. Another client may use the same property for something else, so malformed entries are ignored. */
 export function problemsIn(properties: ReadonlyMap<string, string>): readonly ApplicationProblem[] {
   try {
-    const entries: unknown = JSON.parse(properties.get(PROBLEMS_PROPERTY) ?? '[]');
+    const text = properties.get(PROBLEMS_PROPERTY) ?? '[]';
+    const entries: unknown = text.length > PROBLEMS_TEXT_MAX ? [] : JSON.parse(text);
     return Array.isArray(entries) ? entries.slice(0, PROBLEMS_MAX).flatMap(checkedProblem) : [];
   } catch {
     return [];

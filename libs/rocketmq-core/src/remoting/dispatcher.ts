@@ -23,7 +23,14 @@ import type { Request, Route } from './ports.js';
 import type { Reply } from './reply.js';
 
 const REMARK_LENGTH_MAX = 1024;
+/** A handler's own remark may list many names, but one that quotes a request must still fit into a header. */
+const REPLY_REMARK_LENGTH_MAX = 16 * 1024;
 const UNEXPECTED = 'the request failed; see the log of the process that handled it';
+
+function withLimitedRemark(reply: Reply): Reply {
+  if (reply.remark === undefined || reply.remark.length <= REPLY_REMARK_LENGTH_MAX) return reply;
+  return { ...reply, remark: reply.remark.slice(0, REPLY_REMARK_LENGTH_MAX) };
+}
 
 /** Finishes requests. One object serves all of them. */
 interface Endings {
@@ -208,8 +215,9 @@ export class Dispatcher implements RequestSink {
     }
   }
 
-  private settle(request: OpenRequest, reply: Reply): void {
+  private settle(request: OpenRequest, result: Reply): void {
     const { frame, peer, target, startedMs } = request;
+    const reply = withLimitedRemark(result);
     request.leave();
     if (reply.code !== ResponseCode.SUCCESS) this.noteRefusal(frame, peer, reply);
     this.runAfterHooks(request, reply, startedMs);

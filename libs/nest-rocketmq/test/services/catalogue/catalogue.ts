@@ -9,7 +9,7 @@ import {
   type MessageOptions,
 } from '../../../src/index.js';
 
-export const declined = new Error('declined');
+const declined = new Error('declined');
 export const decline = (): Promise<never> => Promise.reject(declined);
 
 /** Waits for work that is meant to fail. */

@@ -63,7 +63,7 @@ export class BackupFolder {
     const text = files.statSync(path)?.isDirectory === true ? files.readFileSync(`${path}/${SUMS}`) : undefined;
     if (text === undefined) throw new OperationFailed('refused', `${path} is not the folder of a complete backup: ${SUMS} is missing`);
     this.sums = new Map([...decodeText(text).matchAll(/^([\da-f]{64}) [ *](.+)$/gim)].map(([, sum, name]) => [name, sum?.toLowerCase()]));
-    this.layout = new BackupLayout(BackupManifest.decode(this.readWhole(MANIFEST)));
+    this.layout = new BackupLayout(BackupManifest.decode(this.readWhole(MANIFEST).toString()));
   }
 
   table(table: BackupTable): Buffer {

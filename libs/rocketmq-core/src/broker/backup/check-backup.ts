@@ -84,7 +84,7 @@ export async function checkFiles(backup: BackupFolder, options: BackupOptions): 
 }
 
 function countRows(backup: BackupFolder): Pick<BackupSummary, 'topics' | 'groups' | 'offsets' | 'users'> {
-  const tables = new Map(backup.layout.tables.map((table) => [table, backup.table(table)]));
+  const tables = new Map(backup.layout.tables.map((table) => [table, backup.table(table).toString()]));
   return {
     topics: TopicConfigSerializeWrapper.decode(tables.get('topics.json')).topicConfigTable.size,
     groups: SubscriptionGroupWrapper.decode(tables.get('subscriptionGroup.json')).subscriptionGroupTable.size,

@@ -7,7 +7,7 @@ import type { TopicCounts, TopicCountTable } from './topic-count-table.js';
 /** A file of counts by topic: its name in the config folder, and how its text is read and written. */
 export interface CountForm {
   readonly name: string;
-  readonly decode: (text: string) => TopicCounts;
+  readonly decode: (source: string | Buffer | undefined) => TopicCounts;
   /** The pieces may show counts that change while they are taken. */
   readonly pieces: (counts: TopicCounts) => Iterable<Buffer>;
 }

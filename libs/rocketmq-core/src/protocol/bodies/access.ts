@@ -1,7 +1,7 @@
 import { list, string } from './body-kinds.js';
-import { bodyOf, defineBody, maybe, type BodyOf } from './define-body.js';
+import { bodyOf, defineBody, defineSmallBody, maybe, type BodyOf } from './define-body.js';
 
-export const UserInfo = defineBody('UserInfo', {
+export const UserInfo = defineSmallBody('UserInfo', {
   password: maybe(string),
   userStatus: maybe(string),
   userType: maybe(string),
@@ -22,7 +22,7 @@ const PolicyInfo = defineBody('PolicyInfo', {
   entries: maybe(list(PolicyEntryInfo.kind)),
   policyType: maybe(string),
 });
-export const AclInfo = defineBody('AclInfo', {
+export const AclInfo = defineSmallBody('AclInfo', {
   policies: maybe(list(PolicyInfo.kind)),
   subject: maybe(string),
 });

@@ -1,6 +1,6 @@
 import { bytes, int, intMap, list, map, messageQueue, offset, queueMap, string } from './body-kinds.js';
 import { DataVersion } from './data-version.js';
-import { always, defineBody, maybe, type BodyOf } from './define-body.js';
+import { always, defineBody, defineSmallBody, maybe, type BodyOf } from './define-body.js';
 
 /** Also the content of consumerOffset.json. */
 export const ConsumerOffsetSerializeWrapper = defineBody('ConsumerOffsetSerializeWrapper', {
@@ -33,7 +33,7 @@ export const { encode: encodeResetOffsetBodyForC, decode: decodeResetOffsetBodyF
 
 const offsetsByQueue = queueMap(offset);
 /** The only body in which Apache releases before 5.4 write `$ref`. */
-export const GetConsumerStatusBody = defineBody(
+export const GetConsumerStatusBody = defineSmallBody(
   'GetConsumerStatusBody',
   {
     /** Client id -> its offsets. */

@@ -1,8 +1,8 @@
 import { long } from './body-kinds.js';
-import { always, defineBody, type BodyOf } from './define-body.js';
+import { always, defineSmallBody, type BodyOf } from './define-body.js';
 
 /** The version of a table. As Java: DataVersion. */
-export const DataVersion = defineBody('DataVersion', {
+export const DataVersion = defineSmallBody('DataVersion', {
   counter: always(long, 0),
   stateVersion: always(long, 0),
   timestamp: always(long, 0),

@@ -1,5 +1,5 @@
 import { ProtocolViolation } from '../../base/index.js';
-import { type JsonLimits, readJson } from '../json/json-reader.js';
+import { type JsonLimits, readJson, smallBodyLimits } from '../json/json-reader.js';
 import { followReferences } from '../json/json-references.js';
 import { JsonObject, type JsonValue } from '../json/json-value.js';
 import { type JsonStyle, JsonWriter } from '../json/json-writer.js';
@@ -110,8 +110,14 @@ export type BodyOf<B> = B extends { readonly kind: BodyKind<infer T> } ? T : nev
 /** Small enough to be encoded within a millisecond. */
 const PIECE_LENGTH = 32 * 1024;
 
+interface Traits {
+  /** Whether to resolve the `$ref` that fastjson 1 writes into this body. */
+  readonly references?: boolean;
+  readonly limits?: Partial<JsonLimits>;
+}
+
 /** Defines a body that is not a JSON object; see `defineBody`. */
-export function bodyOf<T>(name: string, kind: BodyKind<T>, traits: { references?: boolean } = {}): Body<T> {
+export function bodyOf<T>(name: string, kind: BodyKind<T>, traits: Traits = {}): Body<T> {
   function* pieces(value: T, style?: JsonStyle) {
     const out = new JsonWriter(style);
     const steps = kind.steps?.(value, out) ?? [kind.write(value, out)];
@@ -127,7 +133,7 @@ export function bodyOf<T>(name: string, kind: BodyKind<T>, traits: { references?
     pieces,
     // In pieces, too: the text of a writer consists of many small ones, and a long chain of them is costly to join.
     encode: (value, style) => Buffer.concat([...pieces(value, style)]),
-    decode(source, limits) {
+    decode(source, limits = traits.limits) {
       if (source === undefined || source.length === 0) throw new ProtocolViolation(`expected ${name}, but there is no body`);
       const json: JsonValue = readJson(source, limits);
       const value = kind.read(traits.references === true ? followReferences(json) : json, name);
@@ -137,7 +143,11 @@ export function bodyOf<T>(name: string, kind: BodyKind<T>, traits: { references?
   };
 }
 
-/** @param traits references: whether to resolve the `$ref` that fastjson 1 writes into this body */
-export function defineBody<const F extends BodyFields>(name: string, fields: F, traits: { references?: boolean } = {}): Body<Fielded<F>> {
+export function defineBody<const F extends BodyFields>(name: string, fields: F, traits: Traits = {}): Body<Fielded<F>> {
   return bodyOf(name, object(fields), traits);
+}
+
+/** Defines a body that servers accept from their clients, and that is no table. */
+export function defineSmallBody<const F extends BodyFields>(name: string, fields: F, traits: Traits = {}): Body<Fielded<F>> {
+  return defineBody(name, fields, { ...traits, limits: smallBodyLimits });
 }

@@ -1,6 +1,6 @@
 import { javaHashCode } from '../message/tags-code.js';
 import { boolean, enumeration, int, list, string, subscriptionVersion } from './body-kinds.js';
-import { always, defineBody, maybe, type BodyOf } from './define-body.js';
+import { always, defineBody, defineSmallBody, maybe, type BodyOf } from './define-body.js';
 
 export const consumeFromWheres = [
   'CONSUME_FROM_LAST_OFFSET',
@@ -41,7 +41,7 @@ export type ConsumerData = BodyOf<typeof ConsumerData>;
 export const ProducerData = defineBody('ProducerData', { groupName: always(string, '') });
 export type ProducerData = BodyOf<typeof ProducerData>;
 
-export const HeartbeatData = defineBody('HeartbeatData', {
+export const HeartbeatData = defineSmallBody('HeartbeatData', {
   clientID: always(string, ''),
   consumerDataSet: always(list(ConsumerData.kind), []),
   /** 0 for a heartbeat of version 1. */
@@ -62,7 +62,7 @@ export function heartbeatFingerprint(heartbeat: HeartbeatData): number {
   return javaHashCode(encodeHeartbeatData(bare).toString());
 }
 
-export const CheckClientRequestBody = defineBody('CheckClientRequestBody', {
+export const CheckClientRequestBody = defineSmallBody('CheckClientRequestBody', {
   clientId: always(string, ''),
   group: always(string, ''),
   namespace: maybe(string),

@@ -1,11 +1,11 @@
 import { bytes, enumeration, int, list, long, map, messageQueue, offset, string } from './body-kinds.js';
-import { always, defineBody, maybe, type BodyOf } from './define-body.js';
+import { always, defineBody, defineSmallBody, maybe, type BodyOf } from './define-body.js';
 import { messageModels } from './heartbeat.js';
 
 export const messageRequestModes = ['PULL', 'POP'] as const;
 export type MessageRequestMode = (typeof messageRequestModes)[number];
 
-export const SetMessageRequestModeRequestBody = defineBody('SetMessageRequestModeRequestBody', {
+export const SetMessageRequestModeRequestBody = defineSmallBody('SetMessageRequestModeRequestBody', {
   consumerGroup: always(string, ''),
   mode: always(enumeration(messageRequestModes), 'PULL'),
   popShareQueueNum: always(int, 0),
@@ -24,7 +24,7 @@ export type MessageRequestModeSerializeWrapper = BodyOf<typeof MessageRequestMod
 export const { encode: encodeMessageRequestModeSerializeWrapper, decode: decodeMessageRequestModeSerializeWrapper } =
   MessageRequestModeSerializeWrapper;
 
-export const QueryAssignmentRequestBody = defineBody('QueryAssignmentRequestBody', {
+export const QueryAssignmentRequestBody = defineSmallBody('QueryAssignmentRequestBody', {
   clientId: always(string, ''),
   consumerGroup: always(string, ''),
   messageModel: maybe(enumeration(messageModels)),
@@ -63,7 +63,7 @@ const BatchAck = defineBody('BatchAck', {
 });
 export type BatchAck = BodyOf<typeof BatchAck>;
 
-export const BatchAckMessageRequestBody = defineBody('BatchAckMessageRequestBody', {
+export const BatchAckMessageRequestBody = defineSmallBody('BatchAckMessageRequestBody', {
   acks: always(list(BatchAck.kind), []),
   brokerName: maybe(string),
 });

@@ -1,5 +1,5 @@
 import { boolean, int, list, messageQueue, string } from './body-kinds.js';
-import { always, defineBody, maybe, type BodyOf } from './define-body.js';
+import { always, defineBody, defineSmallBody, maybe, type BodyOf } from './define-body.js';
 
 const lockFields = {
   clientId: always(string, ''),
@@ -11,11 +11,11 @@ const lockFields = {
   onlyThisBroker: always(boolean, false),
 };
 
-export const LockBatchRequestBody = defineBody('LockBatchRequestBody', lockFields);
+export const LockBatchRequestBody = defineSmallBody('LockBatchRequestBody', lockFields);
 export type LockBatchRequestBody = BodyOf<typeof LockBatchRequestBody>;
 export const { encode: encodeLockBatchRequestBody, decode: decodeLockBatchRequestBody } = LockBatchRequestBody;
 
-export const UnlockBatchRequestBody = defineBody('UnlockBatchRequestBody', lockFields);
+export const UnlockBatchRequestBody = defineSmallBody('UnlockBatchRequestBody', lockFields);
 export type UnlockBatchRequestBody = BodyOf<typeof UnlockBatchRequestBody>;
 export const { encode: encodeUnlockBatchRequestBody, decode: decodeUnlockBatchRequestBody } = UnlockBatchRequestBody;
 

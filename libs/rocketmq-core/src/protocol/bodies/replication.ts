@@ -1,5 +1,6 @@
+import { smallBodyLimits } from '../json/json-reader.js';
 import { boolean, int, list, long, map, offset, string } from './body-kinds.js';
-import { always, bodyOf, defineBody, maybe, type BodyOf } from './define-body.js';
+import { always, bodyOf, defineBody, defineSmallBody, maybe, type BodyOf } from './define-body.js';
 import { BrokerMemberGroup } from './routes.js';
 
 const HAConnectionRuntimeInfo = defineBody('HAConnectionRuntimeInfo', {
@@ -30,7 +31,7 @@ export const HARuntimeInfo = defineBody('HARuntimeInfo', {
 export type HARuntimeInfo = BodyOf<typeof HARuntimeInfo>;
 export const { encode: encodeHARuntimeInfo, decode: decodeHARuntimeInfo } = HARuntimeInfo;
 
-export const SyncStateSet = defineBody('SyncStateSet', {
+export const SyncStateSet = defineSmallBody('SyncStateSet', {
   /** Broker ids. */
   syncStateSet: always(list(long), []),
   syncStateSetEpoch: always(int, 0),
@@ -92,5 +93,5 @@ export const BrokerSyncInfo = defineBody('BrokerSyncInfo', {
 export type BrokerSyncInfo = BodyOf<typeof BrokerSyncInfo>;
 
 /** Request body of CONTROLLER_GET_SYNC_STATE_DATA. */
-export const BrokerNameList = bodyOf('BrokerNameList', list(string));
+export const BrokerNameList = bodyOf('BrokerNameList', list(string), { limits: smallBodyLimits });
 export const { encode: encodeBrokerNameList, decode: decodeBrokerNameList } = BrokerNameList;

@@ -1,11 +1,11 @@
 // The messages by which Apache's default engine keeps track of popped messages. docs/formats/pop.md
 import { boolean, int, list, long, offset, string } from './body-kinds.js';
-import { always, defineBody, maybe } from './define-body.js';
+import { always, defineSmallBody, maybe } from './define-body.js';
 
 /** Identifies the messages that one answer had from one queue. */
 const delivery = { c: always(string, ''), t: always(string, ''), q: always(int, 0), so: always(offset, 0), pt: always(long, 0) };
 
-const PopCheckPoint = defineBody('PopCheckPoint', {
+const PopCheckPoint = defineSmallBody('PopCheckPoint', {
   ...delivery,
   it: always(long, 0),
   n: always(int, 0),
@@ -15,7 +15,7 @@ const PopCheckPoint = defineBody('PopCheckPoint', {
 });
 
 /** Also BatchAckMsg, which has `aol`. */
-const AckMsg = defineBody('AckMsg', { ...delivery, ao: always(offset, 0), aol: maybe(list(offset)) });
+const AckMsg = defineSmallBody('AckMsg', { ...delivery, ao: always(offset, 0), aol: maybe(list(offset)) });
 
 /** The bits of `bm`. */
 const MESSAGES_MAX = 32;

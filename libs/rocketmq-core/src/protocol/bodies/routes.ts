@@ -1,5 +1,5 @@
 import { boolean, int, intMap, list, map, string } from './body-kinds.js';
-import { always, defineBody, maybe, type BodyOf } from './define-body.js';
+import { always, defineBody, defineSmallBody, maybe, type BodyOf } from './define-body.js';
 import { TopicQueueMappingInfo } from './topic-config.js';
 
 /** Broker id of the master in `brokerAddrs`. As Java: MixAll.MASTER_ID. */
@@ -25,7 +25,7 @@ export const BrokerData = defineBody('BrokerData', {
 export type BrokerData = BodyOf<typeof BrokerData>;
 
 /** Old clients read broker ids without quotes. The style `quotedKeys` gives standard JSON. */
-export const TopicRouteData = defineBody('TopicRouteData', {
+export const TopicRouteData = defineSmallBody('TopicRouteData', {
   brokerDatas: always(list(BrokerData.kind), []),
   filterServerTable: always(map(list(string)), new Map()),
   orderTopicConf: maybe(string),

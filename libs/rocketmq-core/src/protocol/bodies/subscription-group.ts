@@ -1,6 +1,6 @@
 import { array, boolean, enumeration, int, list, long, map, string } from './body-kinds.js';
 import { DataVersion, initialDataVersion } from './data-version.js';
-import { always, defineBody, maybe, type BodyOf } from './define-body.js';
+import { always, defineBody, defineSmallBody, maybe, type BodyOf } from './define-body.js';
 
 export const groupRetryPolicyTypes = ['EXPONENTIAL', 'CUSTOMIZED'] as const;
 export type GroupRetryPolicyType = (typeof groupRetryPolicyTypes)[number];
@@ -30,7 +30,7 @@ const SimpleSubscriptionData = defineBody('SimpleSubscriptionData', {
   version: always(long, 0),
 });
 
-export const SubscriptionGroupConfig = defineBody('SubscriptionGroupConfig', {
+export const SubscriptionGroupConfig = defineSmallBody('SubscriptionGroupConfig', {
   /** Unknown attributes are kept, because another release may know them. */
   attributes: always(map(string), new Map()),
   brokerId: always(long, 0),

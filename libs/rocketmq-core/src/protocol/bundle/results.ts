@@ -1,11 +1,14 @@
 // The responses to items of bundles, several in one frame. docs/internals/bundles.md has the layout.
-import { ProtocolViolation } from '../../base/index.js';
+import { MIB, ProtocolViolation } from '../../base/index.js';
 import { decodeAnswer, type Received } from '../command.js';
 import { SendMessageV2 } from '../commands/messaging.js';
 import type { Frame } from '../frame.js';
 import { ITEMS_MAX, parsedJson } from './bundle.js';
 
 type SendAnswerFields = Received<(typeof SendMessageV2)['response']>;
+
+/** A remark can quote its request, with six bytes for each character that JSON escapes. A whole bundle of requests has 64 KiB. */
+const RESULTS_SIZE_MAX = MIB;
 
 /** JSON prints `undefined` in an array as `null`. */
 type Maybe<T> = T | null | undefined;
@@ -48,6 +51,7 @@ const optionalText = (value: unknown): string | undefined => (value === null || 
 /** @throws ProtocolViolation */
 export function decodeResults({ ext, body }: Pick<Frame, 'ext' | 'body'>): BundleResult[] {
   const { MSG_REGION, TRACE_ON } = decodeAnswer(SendMessageV2, ext);
+  if ((body?.length ?? 0) > RESULTS_SIZE_MAX) throw new ProtocolViolation(`the results of a bundle exceed ${RESULTS_SIZE_MAX} bytes`);
   const rows = parsedJson(body?.toString() ?? '', 'the body with the results of a bundle');
   if (!Array.isArray(rows) || rows.length > ITEMS_MAX) malformed();
   return rows.map((one: unknown) => {

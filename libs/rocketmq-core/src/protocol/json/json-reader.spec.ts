@@ -80,6 +80,18 @@ describe('readJson', () => {
     expect(outcome(text)).toBe('violation');
   });
 
+  it.each(['{}', '[]', '0', '"a"', '{"a":0}'])('counts the values of a flat list of %s', (item) => {
+    const list = (length: number) => `[${`${item},`.repeat(length)}]`;
+    expect(readJson(list(50), { weightMax: 1000 })).toHaveLength(50);
+    expect(() => readJson(list(1000), { weightMax: 1000 })).toThrow('the text contains too many values');
+  });
+
+  it('limits the values that a peer sends, but not those of a file', () => {
+    const text = `[${'{},'.repeat(1_200_000)}]`;
+    expect(() => readJson(Buffer.from(text))).toThrow('the text contains too many values');
+    expect(readJson(text)).toHaveLength(1_200_000);
+  });
+
   it('holds its limits', () => {
     expect(outcome('[[[]]]', { depthMax: 3 })).toEqual([[[]]]);
     expect(outcome('[[[]]]', { depthMax: 2 })).toBe('violation');

@@ -8,10 +8,21 @@ export interface JsonLimits {
   readonly depthMax: number;
   /** Keys of one object. */
   readonly keysMax: number;
+  /** The number of values, each counted with its `WEIGHTS`. */
+  readonly weightMax: number;
 }
 
-/** 64 MiB hold the largest tables of a broker, and bound the values that a text can contain. */
-const jsonLimits: JsonLimits = { sizeMax: 64 * 1024 * 1024, depthMax: 64, keysMax: 1_000_000 };
+/** Three bytes can stand for an object, so the size of a text does not limit its memory. One unit is about 24 bytes of the heap. */
+const WEIGHTS = { container: 10, emptyContainer: 4, namedEntry: 3, otherEntry: 1, item: 1, string: 1, escape: 1 } as const;
+
+/** For a text, which comes from a file. 64 MiB hold the largest tables of a broker. */
+const jsonLimits: JsonLimits = { sizeMax: 64 * 1024 * 1024, depthMax: 64, keysMax: 1_000_000, weightMax: Infinity };
+
+/** For a buffer, which comes from a peer. A frame of 16 MiB that is full of topics weighs up to 5.1 million. */
+const tableLimits: JsonLimits = { ...jsonLimits, weightMax: 5_500_000 };
+
+/** For a body that is no table. A heartbeat with 15,000 subscriptions fits. Decoding such a body can take several times the memory of its JSON. */
+export const smallBodyLimits: Partial<JsonLimits> = { sizeMax: 4 * 1024 * 1024, weightMax: 1_000_000 };
 
 /**
  * Reads the JSON of fastjson 1 and 2, with most of their extensions: unquoted keys, single quotes, trailing commas, comments, `5L`.
@@ -19,7 +30,7 @@ const jsonLimits: JsonLimits = { sizeMax: 64 * 1024 * 1024, depthMax: 64, keysMa
  * @throws ProtocolViolation for other texts, and beyond the limits
  */
 export function readJson(source: string | Buffer, limits: Partial<JsonLimits> = {}): JsonValue {
-  const all = { ...jsonLimits, ...limits };
+  const all = { ...(typeof source === 'string' ? jsonLimits : tableLimits), ...limits };
   if (source.length > all.sizeMax)
     throw new ProtocolViolation(`the JSON size of ${source.length} bytes exceeds the limit of ${all.sizeMax} bytes`);
   return new JsonReader(typeof source === 'string' ? source : source.toString('utf8'), all).document();
@@ -83,6 +94,9 @@ const plainEscapes: Readonly<Record<string, string>> = {
 class JsonReader {
   private at = 0;
   private depth = 0;
+  private weight = 0;
+  /** Most topics have empty attributes. */
+  private readonly emptyObject = new JsonObject();
 
   constructor(
     private readonly text: string,
@@ -100,7 +114,10 @@ class JsonReader {
 
   private value(): JsonValue {
     const code = this.peek();
-    if (code === DOUBLE_QUOTE || code === SINGLE_QUOTE) return this.quoted(code);
+    if (code === DOUBLE_QUOTE || code === SINGLE_QUOTE) {
+      this.count(WEIGHTS.string);
+      return this.quoted(code);
+    }
     if (code === OPEN_OBJECT) return this.object();
     if (code === OPEN_LIST) return this.list();
     if (isDigit(code) || code === MINUS || code === PLUS) return this.number();
@@ -126,10 +143,14 @@ class JsonReader {
   }
 
   private object(): JsonObject {
+    if (this.enter(CLOSE_OBJECT)) {
+      this.leave();
+      return this.emptyObject;
+    }
     const entries = new Map<JsonKey, JsonValue>();
-    this.enter();
     while (this.peek() !== CLOSE_OBJECT) {
       const key = this.key();
+      this.count(typeof key === 'string' ? WEIGHTS.namedEntry : WEIGHTS.otherEntry);
       this.onKey?.(entries, key, this.at);
       if (this.peek() !== COLON) throw this.unexpected();
       this.at += 1;
@@ -143,8 +164,9 @@ class JsonReader {
 
   private list(): JsonValue[] {
     const items: JsonValue[] = [];
-    this.enter();
+    this.enter(CLOSE_LIST);
     while (this.peek() !== CLOSE_LIST) {
+      this.count(WEIGHTS.item);
       items.push(this.value());
       this.separator(CLOSE_LIST);
     }
@@ -152,11 +174,20 @@ class JsonReader {
     return items;
   }
 
-  private enter(): void {
+  /** @returns whether the object or the list is empty */
+  private enter(end: number): boolean {
     this.at += 1;
     this.depth += 1;
     if (this.depth > this.limits.depthMax)
       throw this.violation(`objects and arrays are nested more than ${this.limits.depthMax} levels deep`);
+    const isEmpty = this.peek() === end;
+    this.count(isEmpty ? WEIGHTS.emptyContainer : WEIGHTS.container);
+    return isEmpty;
+  }
+
+  private count(weight: number): void {
+    this.weight += weight;
+    if (this.weight > this.limits.weightMax) throw this.violation('the text contains too many values');
   }
 
   private leave(): void {
@@ -206,6 +237,7 @@ class JsonReader {
       parts.push(this.text.slice(plain, this.at));
       this.at += 1;
       if (code === quote) return parts.join('');
+      this.count(WEIGHTS.escape);
       parts.push(this.escape());
       plain = this.at;
     }

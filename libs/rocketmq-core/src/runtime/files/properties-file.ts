@@ -1,7 +1,12 @@
 // The text form of Java's Properties: `key=value` rows, `#` and `!` comments, backslash escapes, continued lines.
+import { MIB, ProtocolViolation } from '../../base/index.js';
 
-/** The last of several rows with one key wins. As Java: Properties.load. */
+/** All settings of Apache's broker take about 20 KiB. */
+const PEER_TEXT_MAX = MIB;
+
+/** Reads the settings that a peer has sent. The last of several rows with one key wins. As Java: Properties.load. @throws ProtocolViolation */
 export function readPropertiesText(text: string): Map<string, string> {
+  if (text.length > PEER_TEXT_MAX) throw new ProtocolViolation(`the settings exceed the limit of ${PEER_TEXT_MAX} characters`);
   return new Map(readPropertiesRows(text).map(({ key, value }) => [key, value]));
 }
 

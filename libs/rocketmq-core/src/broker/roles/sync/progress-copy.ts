@@ -139,7 +139,7 @@ export class ProgressCopy {
     try {
       const { body = Buffer.alloc(0) } = await this.call(GetTimerCheckPoint, {});
       const { readTimeMs, masterQueueOffset: queueOffset, partialTick } = decodeTimerCheckpoint(body);
-      const counts = timerCounts.decode((await this.call(GetTimerMetrics, {})).body?.toString() ?? '');
+      const counts = timerCounts.decode((await this.call(GetTimerMetrics, {})).body);
       return { readTimeMs, queueOffset, partialTick, counts };
     } catch (error) {
       // A master without a timer refuses both requests.
