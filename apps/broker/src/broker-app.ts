@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { withStatedCopies } from 'rocketmq-core/internal/broker';
+import { withStatedSettings } from 'rocketmq-core/internal/broker';
 import { runProgram, type ProcessDoor } from 'rocketmq-core/internal/service';
 import {
   brokerAppSettings,
@@ -20,7 +20,7 @@ export function runBroker(door: ProcessDoor, runtime: BrokerRuntime = {}): Promi
       table: brokerAppSettings,
       readCommandLine: (process) => readCommandLine(brokerAppSettings, process, new URL('../package.json', import.meta.url)),
       readFile: (path) => readFileSync(path),
-      complete: withStatedCopies,
+      complete: withStatedSettings,
       problem: brokerProblem,
       openLogger,
       build: (settings, logger, isGiven) =>

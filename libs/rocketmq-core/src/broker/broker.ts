@@ -30,7 +30,7 @@ import { idleLoop } from './clients/idle-loop.js';
 import { brokerConfigOf, isMaster, type BrokerConfig } from './config/broker-config.js';
 import { addressOf, advertisedIp, resolvedHost, vipPortOf, type AdvertisedHost } from './config/listen-address.js';
 import { settingsProblem } from './config/settings-problem.js';
-import { withStatedCopies } from './config/stated-copies.js';
+import { withStatedSettings } from './config/stated-settings.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
 import { type GatewayHost, gatewayHostOf } from './gateway-host.js';
 import { Parts, type Runtime } from './parts.js';
@@ -108,7 +108,8 @@ export class Broker {
   /** @throws OperationFailed `refused` for invalid settings */
   constructor(private readonly options: BrokerOptions = {}) {
     const { clock = new SystemClock(), files = new NodeFileSystem(), logger = silentLogger, random = new SystemRandom() } = options;
-    const config = brokerConfigOf({ ...(options.proxyPort !== undefined && NO_AUTO_CREATION), ...withStatedCopies({ ...options.config }) });
+    const stated = withStatedSettings({ ...options.config });
+    const config = brokerConfigOf({ ...(options.proxyPort !== undefined && NO_AUTO_CREATION), ...stated });
     const problem = settingsProblem(config);
     if (problem !== undefined) throw new OperationFailed('refused', problem);
     const { network = createSystemNetwork(), assignment, timerWheelSlots } = options;

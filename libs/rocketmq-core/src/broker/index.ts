@@ -2,7 +2,7 @@ export * from './public.js';
 export { brokerSettings } from './config/broker-config.js';
 export { addressOf } from './config/listen-address.js';
 export { vipPortOf } from './config/listen-address.js';
-export { withStatedCopies } from './config/stated-copies.js';
+export { withStatedSettings } from './config/stated-settings.js';
 export { subscriptionOf } from './filtering/tag-filter.js';
 export type { GatewayHost } from './gateway-host.js';
 export { messageTypeOf } from './sending/message-type.js';

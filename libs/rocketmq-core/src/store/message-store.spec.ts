@@ -228,9 +228,10 @@ describe('MessageStore', () => {
       expect(await read(store, 0, request)).toMatchObject(expected);
     });
 
-    it('returns at most 160 messages by default', async () => {
+    it('returns at most 32 messages by default, and 160 to a large pull', async () => {
       await Promise.all(Array.from({ length: 130 }, () => append(store, 'more')));
-      expect(await read(store, 0, { maxMessages: 1000 })).toMatchObject({ nextBeginOffset: 160, messageCount: 160 });
+      expect(await read(store, 0, { maxMessages: 1000 })).toMatchObject({ nextBeginOffset: 32, messageCount: 32 });
+      expect(await read(store, 0, { maxMessages: 1000, isLarge: true })).toMatchObject({ nextBeginOffset: 160, messageCount: 160 });
     });
 
     it('filters by tagsCode and goes on behind the last entry looked at', async () => {

@@ -82,15 +82,24 @@ describe('client of a scripted broker', () => {
     expect(error).toMatchObject({ reason: 'connection', outcome: 'unknown', retrySafe: false, attempts: 3 });
   });
 
+  it("does not wait for a broker when Apache's proxy knows no route of the topic itself", async () => {
+    broker.send = () => ({ code: ResponseCode.TOPIC_NOT_EXIST, remark: 'No topic route info in name server for the topic: T' });
+    const patient = client.producer({ group: 'patient', waitForBrokerMs: 600_000 });
+    await patient.start();
+    expect(await failureOf(patient.send({ topic: 'T', body: 'x' }))).toMatchObject({ responseCode: ResponseCode.TOPIC_NOT_EXIST });
+  });
+
   it.each([
-    ['connect to 10.0.0.1:10911 failed', 'failed'],
-    ['cannot find broker b', 'failed'],
-    ['send request to <10.0.0.1:10911> failed', 'unknown'],
-    ['wait response on the channel <10.0.0.1:10911> timeout, 3000(ms)', 'unknown'],
-  ])("waits for a broker of which Apache's proxy says: %s", async (remark, outcome) => {
+    ['connect to 10.0.0.1:10911 failed', 'failed', ResponseCode.SYSTEM_ERROR],
+    ['cannot find broker b', 'failed', ResponseCode.SYSTEM_ERROR],
+    ['send request to <10.0.0.1:10911> failed', 'unknown', ResponseCode.SYSTEM_ERROR],
+    ['wait response on the channel <10.0.0.1:10911> timeout, 3000(ms)', 'unknown', ResponseCode.SYSTEM_ERROR],
+    ['No topic route info in name server for the topic: b\nSee the FAQ for further details.', 'failed', ResponseCode.TOPIC_NOT_EXIST],
+    [' request type 310 not supported', 'failed', ResponseCode.REQUEST_CODE_NOT_SUPPORTED],
+  ])("waits for a broker of which Apache's proxy says: %s", async (remark, outcome, code) => {
     const store = broker.send;
     let refusals = Infinity;
-    broker.send = (request) => ((refusals -= 1) >= 0 ? { code: ResponseCode.SYSTEM_ERROR, remark } : store(request));
+    broker.send = (request) => ((refusals -= 1) >= 0 ? { code, remark } : store(request));
     const message = { topic: 'T', body: 'x' };
     expect(await failureOf((await produce()).send(message))).toMatchObject({
       outcome,

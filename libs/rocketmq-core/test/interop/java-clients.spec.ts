@@ -132,6 +132,7 @@ describe.each(servers)('$title with Java clients', (server) => {
       expect(results.map(({ queueOffset }) => queueOffset)).toEqual(Array.from({ length: 50 }, (_, at) => at));
       const all = await driver.pullAll(50, { topic, queueId: 1 });
       expect(all.map(({ keys }) => keys)).toEqual(numbered('pulled', 50));
+      expect(await driver.responseSizes({ topic, queueId: 1, batch: 50 })).toEqual([32, 18]);
       const some = await driver.pull({ topic, queueId: 1, from: 40, count: 5 });
       expect(some.map(({ queueOffset }) => queueOffset)).toEqual([40, 41, 42, 43, 44]);
       expect(await driver.pull({ topic, queueId: 1, from: 50 })).toEqual([]);

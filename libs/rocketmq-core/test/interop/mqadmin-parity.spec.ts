@@ -132,13 +132,13 @@ function normalised(printed: string, { cluster, client }: Side): string[] {
 
 /** Limits that a Java broker has elsewhere, or not at all; see docs/reference/compat.md. */
 const settingsOfOursAlone =
-  /^(allowAnonymous|diskSpaceAmpleSize|keepUnconsumedMessages|unlockQueuesOnDisconnect|scrubBytesPerSecond|scrubInterval|skipDamagedMessages|storeSuspectHoldTime|haAllowedAddresses|haTlsEnable|innerClientAlternateSecretKey|loginFrameSizeMax|loginRequestsMax|loginTimeout|namesrvEndpoint|updateBrokerConfigEnable|rebalanceLockMaxLiveTime|pullHeldMax|popInflightMessageTotalMax|(connection|server)\w+Max)$/;
+  /^(allowAnonymous|diskSpaceAmpleSize|maxTransferCountOnLargePull|keepUnconsumedMessages|unlockQueuesOnDisconnect|scrubBytesPerSecond|scrubInterval|skipDamagedMessages|storeSuspectHoldTime|haAllowedAddresses|haTlsEnable|innerClientAlternateSecretKey|loginFrameSizeMax|loginRequestsMax|loginTimeout|namesrvEndpoint|updateBrokerConfigEnable|rebalanceLockMaxLiveTime|pullHeldMax|popInflightMessageTotalMax|(connection|server)\w+Max)$/;
 /** Apache's answer has no settings of access control or TLS, and no `haMasterAddress` while it is unset. */
 const settingsThatApacheOmits =
   /^(authConfigPath|(authentication|authorization)(Enabled|Whitelist)|initAuthenticationUser|innerClientAuthenticationCredentials|tls\.[\w.]+|haMasterAddress)$/;
 /** Places and addresses, what the test sets for Apache’s, pools of threads, of which ours has none, and what differs on purpose: see docs/reference/compat.md. */
 const settingsThatDiffer =
-  /^(cleanFileForciblyEnable|storeReplyMessageEnable|flushDiskType|maxTransferCountOnMessageInMemory|transactionCheckMax|flushCommitLogLeastPages|listenPort|haListenPort|brokerIP[12]|storePath\w+|brokerFastFailureEnable|osPageCacheBusyTimeOutMills|timerFlushIntervalMs|transactionMetricFlushInterval|\w+ThreadPoolNums)$/;
+  /^(cleanFileForciblyEnable|storeReplyMessageEnable|flushDiskType|transactionCheckMax|flushCommitLogLeastPages|listenPort|haListenPort|brokerIP[12]|storePath\w+|brokerFastFailureEnable|osPageCacheBusyTimeOutMills|timerFlushIntervalMs|transactionMetricFlushInterval|\w+ThreadPoolNums)$/;
 /** Defaults that lose no acknowledged message, replace a master sooner and replicate with fewer writes: see docs/operations/replication.md. */
 const replicationDefaults = [
   ...['inSyncReplicas', 'minInSyncReplicas', 'allAckInSyncStateSet', 'slaveReadEnable', 'haMaxTimeSlaveNotCatchup'],

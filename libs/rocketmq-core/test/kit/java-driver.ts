@@ -196,6 +196,12 @@ export class JavaDriver {
     return this.received(name);
   }
 
+  /** Reads a queue to its end with pulls that ask for `batch` messages. @returns the number of messages in each response */
+  async responseSizes(options: { topic: string; queueId: number; batch: number }): Promise<number[]> {
+    const reply = await this.command('pull', { ...options, name: `pull-${this.nextId}` });
+    return (reply.get('sizes') ?? '').split(',').map(Number);
+  }
+
   /** Repeats `pull` until the queues have `count` messages. A broker builds them from its log after it has answered a send. */
   pullAll(count: number, options: Parameters<JavaDriver['pull']>[0]): Promise<JavaMessage[]> {
     return eventually(

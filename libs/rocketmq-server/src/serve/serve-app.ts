@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { ClientOptions } from 'rocketmq-core/client';
-import { withStatedCopies } from 'rocketmq-core/internal/broker';
+import { withStatedSettings } from 'rocketmq-core/internal/broker';
 import { outgoingTlsOptions } from 'rocketmq-core/internal/remoting';
 import { messageOf, OperationFailed } from 'rocketmq-core/internal/base';
 import { NodeFileSystem, type Logger } from 'rocketmq-core/internal/runtime';
@@ -41,7 +41,7 @@ export function runServe(door: ProcessDoor, startConsole: StartConsole, manifest
       table: serveSettings,
       readCommandLine: (process) => readCommandLine(serveSettings, process, manifest, TITLE),
       readFile: (path) => readFileSync(path),
-      complete: withStatedCopies,
+      complete: withStatedSettings,
       problem: serveProblem,
       openLogger,
       async build(given, logger, isGiven) {

@@ -1,6 +1,7 @@
 import { printSettings } from '../../base/index.js';
 import { encodeDataVersion, initialDataVersion, nextDataVersion, type DataVersion } from '../../protocol/index.js';
 import { brokerSettings, type BrokerConfig } from './broker-config.js';
+import { withStatedPullLimit } from './stated-settings.js';
 
 /** The settings of a running broker, and changes to them. */
 export class LiveSettings {
@@ -41,10 +42,10 @@ export class LiveSettings {
       accepted.set(key, value);
     }
     if (accepted.size === 0) return undefined;
-    const values = this.values as Record<string, unknown>;
-    for (const [key, value] of accepted) values[key] = value;
+    const changes = withStatedPullLimit(Object.fromEntries(accepted));
+    Object.assign(this.values, changes);
     this.version = nextDataVersion(this.version, this.now());
-    this.onChange([...accepted.keys()]);
+    this.onChange(Object.keys(changes));
     return undefined;
   }
 }

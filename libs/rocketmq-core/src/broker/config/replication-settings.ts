@@ -21,10 +21,14 @@ const linkSettings = {
   ),
   haSendHeartbeatInterval: int(5000, 'Interval between heartbeats on an idle replication connection.', ms),
   haHousekeepingInterval: int(20_000, 'Time after which a replication connection that receives no data is closed.', ms),
-  haTransferBatchSize: int(262_144, 'Maximum amount of commit log data in one replication frame.', {
-    ...bytes,
-    correct: clampedTo(1, TRANSFER_SIZE_MAX),
-  }),
+  haTransferBatchSize: int(
+    262_144,
+    'Maximum amount of commit log data in one replication frame. The default in Apache RocketMQ is 32768.',
+    {
+      ...bytes,
+      correct: clampedTo(1, TRANSFER_SIZE_MAX),
+    },
+  ),
   haFlowControlEnable: bool(false, 'Whether replication is throttled to maxHaTransferByteInSecond.'),
   maxHaTransferByteInSecond: int(100 * MIB, 'Maximum amount of data that a master sends to one slave per second.', bytes),
   haMaxGapNotInSync: int(256 * MIB, 'Replication lag at which a SYNC_MASTER no longer considers a slave to be in sync.', bytes),

@@ -17,7 +17,7 @@ import {
 import { storePaths, StoreSuspicion, watchedFiles } from '../../store/index.js';
 import { Broker, type BrokerHealth, type BrokerOptions } from '../broker.js';
 import { brokerConfigOf } from '../config/broker-config.js';
-import { withStatedCopies } from '../config/stated-copies.js';
+import { withStatedSettings } from '../config/stated-settings.js';
 import type { Metric } from '../stats/metrics.js';
 import { BootFile, systemBootId } from './boot-file.js';
 import { ControllerClient } from './controller-client.js';
@@ -67,7 +67,7 @@ export class Replica {
   constructor(options: ReplicaOptions) {
     const { files = new NodeFileSystem(), logger = silentLogger, network = createSystemNetwork() } = options;
     const clock = new SetClock(upkeepClock(options.clock ?? new SystemClock()), logger);
-    const config = brokerConfigOf(withStatedCopies({ ...options.config, enableControllerMode: true }));
+    const config = brokerConfigOf(withStatedSettings({ ...options.config, enableControllerMode: true }));
     const problem = controllerModeProblem(config);
     if (problem !== undefined) throw new OperationFailed('refused', problem);
     const { root } = storePaths(config);

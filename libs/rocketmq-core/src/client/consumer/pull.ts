@@ -20,6 +20,9 @@ const COMMIT_OFFSET = 1;
 export const SUSPEND = 2;
 export const SUBSCRIPTION = 4;
 
+/** The most messages that a broker with default settings returns, unless the pull is marked as large. */
+const USUAL_COUNT_MAX = 32;
+
 /** How long the broker may hold a pull for which it has no message, ms. */
 const SUSPEND_MS = 15_000;
 /** How long the client waits for the answer, ms. */
@@ -50,6 +53,10 @@ export interface PullPlan {
   readonly storeMark?: string;
 }
 
+export function largePullOf(maxMsgNums: number): true | undefined {
+  return maxMsgNums > USUAL_COUNT_MAX ? true : undefined;
+}
+
 export function pullHeader(plan: PullPlan): PullHeader {
   const { group, queue, queueOffset, subscription, maxMsgNums, maxMsgBytes, commitOffset, isHeld, isPosted = false } = plan;
   return {
@@ -67,6 +74,7 @@ export function pullHeader(plan: PullPlan): PullHeader {
     maxMsgBytes,
     bname: queue.brokerName,
     storeMark: plan.storeMark,
+    largePull: largePullOf(maxMsgNums),
   };
 }
 

@@ -1,4 +1,4 @@
-import { isOperationFailed, OperationFailed } from '../../base/index.js';
+import { isOperationFailed, OperationFailed, type OperationReason } from '../../base/index.js';
 import { MAY_BE_STORED_REMARK, type MessageQueue, ResponseCode, WRONG_BROKER_REMARK } from '../../protocol/index.js';
 import { refusalOf } from '../errors.js';
 import type { SendAnswer } from '../instance/calls.js';
@@ -84,11 +84,29 @@ const proxyFailures = [
 export const lacksTopicType = (attempt: Attempt): boolean =>
   attempt.kind === 'refused' && attempt.remark?.startsWith('TopicMessageType validate failed, the expected type is UNSPECIFIED') === true;
 
+/**
+ * The proxy finds a broker through the route of the topic that has the broker's name. If that route lists only slaves, it sends the request to a
+ * name server. As Java: ClusterTopicRouteService.getBrokerAddr and NettyRemotingClient.getAndCreateChannelAsync.
+ */
+function lacksMasterAtProxy({ topic, brokerName }: MessageQueue, { code, remark = '' }: SendAnswer): boolean {
+  if (code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED) return /^ request type (310|320) not supported$/.test(remark);
+  const [firstLine] = remark.split('\n');
+  const noRoute = `No topic route info in name server for the topic: ${brokerName}`;
+  return code === ResponseCode.TOPIC_NOT_EXIST && topic !== brokerName && firstLine === noRoute;
+}
+
+function proxyFailureOf(queue: MessageQueue, answer: SendAnswer): { reason: OperationReason; sent: boolean } | undefined {
+  if (lacksMasterAtProxy(queue, answer)) return { reason: 'connection', sent: false };
+  if (answer.code !== ResponseCode.SYSTEM_ERROR) return undefined;
+  return proxyFailures.find((failure) => failure.remark.test(answer.remark ?? ''));
+}
+
 /** Such an answer counts as if this client had lost the broker itself. */
-function lostBehindProxy({ code, remark = '' }: SendAnswer): Attempt | undefined {
-  const found = code === ResponseCode.SYSTEM_ERROR ? proxyFailures.find((failure) => failure.remark.test(remark)) : undefined;
+function lostBehindProxy(queue: MessageQueue, answer: SendAnswer): Attempt | undefined {
+  const found = proxyFailureOf(queue, answer);
   if (found === undefined) return undefined;
   const { reason, sent } = found;
+  const { remark } = answer;
   return {
     kind: 'broken',
     error: new OperationFailed(reason, `the proxy has lost its broker: ${remark}`, { retriable: true, sent }),
@@ -98,7 +116,7 @@ function lostBehindProxy({ code, remark = '' }: SendAnswer): Attempt | undefined
 
 export function attemptOf(queue: MessageQueue, answer: SendAnswer): Attempt {
   const status = statusByCode.get(answer.code);
-  if (status === undefined) return lostBehindProxy(answer) ?? { kind: 'refused', ...refusalOf(answer) };
+  if (status === undefined) return lostBehindProxy(queue, answer) ?? { kind: 'refused', ...refusalOf(answer) };
   const { msgId, queueId, queueOffset, transactionId, recallHandle, MSG_REGION } = answer.header;
   if (msgId === undefined || queueId === undefined || queueOffset === undefined) {
     return { kind: 'broken', error: new OperationFailed('refused', "the broker's response is incomplete"), sent: true };

@@ -10,7 +10,7 @@ import type { GroupOffsets } from '../../offsets/group-offsets.js';
 import type { Attempts } from '../../problems/problem-table.js';
 import type { CacheAccount } from '../cache-budget.js';
 import type { PullFilter } from '../members/pull-filter.js';
-import { type PullOutcome, pullOutcome, refusedPull, SUBSCRIPTION, SUSPEND } from '../pull.js';
+import { largePullOf, type PullOutcome, pullOutcome, refusedPull, SUBSCRIPTION, SUSPEND } from '../pull.js';
 import { exceededLimit } from '../pull-limits.js';
 import { FAILOVER_PAUSE_MS, PullSource, type ReplicaAddresses } from '../pull-source.js';
 import type { QueueContinuity } from '../queue-continuity.js';
@@ -179,6 +179,7 @@ export class LitePullLoop {
       queueId: queue.queueId,
       queueOffset,
       maxMsgNums: settings.pullBatchSize,
+      largePull: largePullOf(settings.pullBatchSize),
       // After a failure the broker answers at once, so that the end of the problem shows without a new message.
       sysFlag: LITE_PULL | SUBSCRIPTION | (attempts.isFailing || !mayHold ? 0 : SUSPEND),
       commitOffset: 0,

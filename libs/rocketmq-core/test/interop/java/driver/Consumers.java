@@ -171,6 +171,7 @@ final class Consumers {
         String topic = command.need("topic");
         long count = command.number("count", Long.MAX_VALUE);
         long seen = 0;
+        List<String> sizes = new ArrayList<>();
         for (MessageQueue queue : sorted(consumer, topic)) {
             if (command.has("queueId") && queue.getQueueId() != command.number("queueId", 0)) {
                 continue;
@@ -178,16 +179,17 @@ final class Consumers {
             long offset = command.number("from", 0);
             PullResult result;
             do {
-                result = consumer.pull(queue, command.text("expression", "*"), offset, (int) Math.min(32, count - seen));
+                result = consumer.pull(queue, command.text("expression", "*"), offset, (int) Math.min(command.number("batch", 32), count - seen));
                 offset = result.getNextBeginOffset();
                 reply.with("status", result.getPullStatus()).with("next", offset).with("min", result.getMinOffset()).with("max", result.getMaxOffset());
                 if (result.getPullStatus() == PullStatus.FOUND) {
                     Shown.messages(command.need("name"), result.getMsgFoundList());
                     seen += result.getMsgFoundList().size();
+                    sizes.add(String.valueOf(result.getMsgFoundList().size()));
                 }
             } while (seen < count && result.getPullStatus() != PullStatus.OFFSET_ILLEGAL && offset < result.getMaxOffset());
         }
-        reply.with("seen", seen);
+        reply.with("seen", seen).with("sizes", String.join(",", sizes));
     }
 
     /** Per queue "brokerName:queueId:min:max:earliest:atTime:committed". */
