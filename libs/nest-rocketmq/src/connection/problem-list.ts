@@ -69,6 +69,7 @@ export class ProblemList {
       ...this.sources.ofGroups(),
       ...unstarted().map((text) => ({ kind: 'not-started', text })),
       ...this.stores.problems.map((text) => ({ kind: 'database', text })),
+      ...this.stores.advisories,
       ...ofOutbox,
     ].map((problem) => ({ ...problem, text: withoutPasswords(problem.text) }));
   }

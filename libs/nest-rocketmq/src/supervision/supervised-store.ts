@@ -33,6 +33,9 @@ export interface OutboxScope {
   readonly nowMs: number;
 }
 
+/** Among the groups that store idempotency keys, this name stands for those whose backlog needs no keys, such as broadcasting ones. */
+export const WITHOUT_BACKLOG = '';
+
 export interface StoreDatabase {
   readonly pool: object | undefined;
   readonly tables: readonly (string | undefined)[];
@@ -53,6 +56,8 @@ export interface SupervisedStore {
   /** The client of the store, and the table names that the application has given to it. */
   database?(): StoreDatabase;
   problem?(): string | undefined;
+  /** Problems of the kinds in `advisory-problems.ts`. */
+  advisories?(): readonly ApplicationProblem[];
   backlog?(): Promise<OutboxState>;
 }
 

@@ -19,12 +19,12 @@ describe('the purge of idempotency keys', () => {
     };
     await (await listen('refunds')).shutdown();
     await listen('orders');
-    expect(await backlogAgeMs(connection, ['billing'])).toBe(0);
+    expect(await backlogAgeMs(connection, 'billing')).toBe(0);
     const producer = client.producer({ group: 'shop' });
     await producer.start();
     await producer.send({ topic: 'refunds', body: '1' });
-    expect(await backlogAgeMs(connection, ['billing'])).toBe(Infinity);
+    expect(await backlogAgeMs(connection, 'billing')).toBe(Infinity);
     await client.admin().subscriptions.remove('billing', 'refunds');
-    await eventually(async () => (await backlogAgeMs(connection, ['billing'])) === 0);
+    await eventually(async () => (await backlogAgeMs(connection, 'billing')) === 0);
   });
 });

@@ -57,6 +57,7 @@ export const repairs = {
       'outbox-waiting': 'The outbox is not being relayed',
       'outbox-doubtful': 'Outbox messages are held back',
       'outbox-unknown': 'The outbox cannot be measured',
+      'keys-retained': 'A backlog delays the purge of idempotency keys',
       'timers-overdue': 'Timers are overdue',
       'outbox-stranded': 'Outbox messages belong to another address',
       unconfirmed: 'A broker is not confirming messages',

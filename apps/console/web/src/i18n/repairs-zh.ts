@@ -57,6 +57,7 @@ export const repairs = {
       'outbox-waiting': '本地消息表未被转发',
       'outbox-doubtful': '本地消息表中有消息被扣留',
       'outbox-unknown': '无法统计本地消息表',
+      'keys-retained': '积压推迟了幂等键的清理',
       'timers-overdue': '定时器已逾期',
       'outbox-stranded': '本地消息表中的消息属于其他地址',
       unconfirmed: 'Broker 未确认消息',

@@ -130,6 +130,10 @@ export function keys(table: string): KeySql {
     schema: [expiringTable(table, 'id binary(32) PRIMARY KEY', 'owner char(36) CHARACTER SET ascii NOT NULL', 'reply mediumblob')],
     probe: `SELECT id, owner, expires_at FROM ${table} LIMIT 0`,
     purge: purgeOf(table),
+    async hasExpired(query, forMs) {
+      const overdue = `SELECT 1 AS found FROM ${table} WHERE expires_at <= ${NOW} - INTERVAL ${micros(forMs)} MICROSECOND LIMIT 1`;
+      return rowsOf(await query(overdue)).length > 0;
+    },
     async fingerprintOf(query, { group, key, ttlMs, fingerprint }) {
       const id = hashOf(group, key);
       const [row] = rowsOf<{ owner: string }>(await query(`SELECT owner FROM ${table} WHERE id = ?`, [id]));
