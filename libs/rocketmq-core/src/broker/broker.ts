@@ -30,7 +30,7 @@ import { idleLoop } from './clients/idle-loop.js';
 import { brokerConfigOf, isMaster, type BrokerConfig } from './config/broker-config.js';
 import { addressOf, advertisedIp, resolvedHost, vipPortOf, type AdvertisedHost } from './config/listen-address.js';
 import { settingsProblem } from './config/settings-problem.js';
-import { withStatedSettings } from './config/stated-settings.js';
+import { NO_AUTO_CREATION, withStatedSettings } from './config/stated-settings.js';
 import { connectionLimits } from './flow-control/broker-lanes.js';
 import { type GatewayHost, gatewayHostOf } from './gateway-host.js';
 import { Parts, type Runtime } from './parts.js';
@@ -86,8 +86,6 @@ const REGISTER_WAIT_MS = 3000;
 
 /** How long a promoted slave waits for clients and name servers when it changes its role. */
 const CHANGE_DEADLINE_MS = 200;
-
-const NO_AUTO_CREATION = { autoCreateTopicEnable: false, autoCreateSubscriptionGroup: false };
 
 /** A broker: starts its parts in order, and stops them in reverse order. */
 export class Broker {
