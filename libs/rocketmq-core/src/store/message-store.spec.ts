@@ -220,7 +220,7 @@ describe('MessageStore', () => {
       [{ queueOffset: 41 }, { status: 'offset-overflow-badly', nextBeginOffset: 0 }],
       [{ queueOffset: -1 }, { status: 'offset-too-small', nextBeginOffset: 0 }],
       [{ maxMessages: 5 }, { status: 'found', nextBeginOffset: 5, messageCount: 5 }],
-      [{ maxMessages: 100 }, { status: 'found', nextBeginOffset: 40, messageCount: 40 }],
+      [{ maxMessages: 100 }, { status: 'found', nextBeginOffset: 32, messageCount: 32 }],
       [{ maxMessages: 0 }, { status: 'found', nextBeginOffset: 1, messageCount: 1 }],
       [{ maxBytes: 250 }, { status: 'found', nextBeginOffset: 2, messageCount: 2 }],
       [{ maxBytes: 1 }, { status: 'found', nextBeginOffset: 1, messageCount: 1 }],

@@ -204,9 +204,17 @@ class JsonReader {
   private key(): JsonKey {
     const code = this.peek();
     if (code === DOUBLE_QUOTE || code === SINGLE_QUOTE) return this.quoted(code);
-    if (code === OPEN_OBJECT) return this.object();
+    if (code === OPEN_OBJECT) return this.objectKey();
     if (isDigit(code) || code === MINUS) return this.number();
     return this.bareWord();
+  }
+
+  /** A map tells objects apart by their identity, so keys do not share the empty object. */
+  private objectKey(): JsonObject {
+    const key = this.object();
+    if (key !== this.emptyObject) return key;
+    this.count(WEIGHTS.container);
+    return new JsonObject();
   }
 
   private quoted(quote: number): string {
