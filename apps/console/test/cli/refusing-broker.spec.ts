@@ -13,10 +13,12 @@ let client: ClientInstance;
 
 async function startBroker(config: Partial<BrokerConfig> = {}) {
   const files = new MemoryFileSystem();
-  const broker = new Broker({ config: { ...small, listenPort: 0, storePathRootDir: '/store', namesrvAddr, ...config }, files });
+  const lines: string[] = [];
+  const logger = { log: (_level: string, text: string) => void lines.push(text) };
+  const broker = new Broker({ config: { ...small, listenPort: 0, storePathRootDir: '/store', namesrvAddr, ...config }, files, logger });
   cleanups.push(() => broker.stop(0));
   await broker.start();
-  return { broker, files };
+  return { broker, files, lines };
 }
 
 /** @returns a function that sends a message, and resolves to its status or its error */
@@ -140,6 +142,26 @@ describe('a broker that refuses messages', () => {
       kind: 'not-accepting',
       text: expect.stringMatching(/slave of broker-a .* is full/) as unknown,
     });
+  });
+
+  it('is not what a slave claims to be while it copies into its reserve, which is a problem of its own', async () => {
+    await startBroker({ brokerRole: 'SYNC_MASTER', inSyncReplicas: 2, haListenPort: await freeListenPort() });
+    const send = await startSending();
+    const { files, lines } = await startBroker({ brokerRole: 'SLAVE', brokerId: 1 });
+    await problemsEnd();
+    const awaitLine = (words: string) => eventually(() => lines.some((line) => line.includes(words)));
+    files.space = { total: 100, free: 7 };
+    await awaitLine('still copies');
+    const text = expect.stringMatching(
+      /slave of broker-a .* will stop if its disk gets 95.0 % full\. The sends of a SYNC_MASTER then fail/,
+    );
+    expect([await send(), await problems()]).toEqual(['SEND_OK', [{ kind: 'slave-disk', text }]]);
+    expect(lines.join()).not.toContain('writes are refused');
+    files.space = { total: 100, free: 4 };
+    await awaitLine('writes are refused');
+    expect(await problems()).not.toContainEqual(expect.objectContaining({ kind: 'slave-disk' }));
+    files.space = { total: 100, free: 50 };
+    await problemsEnd();
   });
 
   it('is reported after it has stopped, as the broker program does when a sync has failed', async () => {

@@ -29,6 +29,7 @@ export async function runtimeInfoOf(parts: Parts): Promise<Map<string, string>> 
     largeHolders: parts.waiting.pending.large,
     undecidedTransactions: parts.transactions.undecided,
     refusal: standingRefusal(parts),
+    diskProblems: parts.store.diskProblems,
     waitingForName: parts.succession?.reason,
     delayRows: parts.delays.runtimeRows(),
     rates: parts.rates,

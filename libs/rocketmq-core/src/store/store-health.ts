@@ -48,12 +48,10 @@ export class StoreHealth {
   /** Refuses new messages until `diskHasRoom`. @param hasReserve whether copies are still accepted */
   diskFull(reason: string, hasReserve = false): void {
     this.hasReserve = hasReserve;
-    if (this.fullReason === undefined) this.logger.log('error', 'writes are refused until there is free space on the disk', { reason });
     this.fullReason = reason;
   }
 
   diskHasRoom(): void {
-    if (this.fullReason !== undefined) this.logger.log('info', 'the disk has free space again, so writes are accepted', {});
     this.fullReason = undefined;
   }
 

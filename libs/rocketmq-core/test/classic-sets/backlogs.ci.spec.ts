@@ -13,6 +13,7 @@ import {
   fill,
   firstOffset,
   HOUR_MS,
+  JUST_NEARLY_FULL,
   letters,
   listen,
   logged,
@@ -65,7 +66,7 @@ describe('the backlog of a stopped group', () => {
       const slave = await set.addSlave(master);
       const end = await stopWithBacklog({ loadBalancing });
       await hasCopiedOffset(slave);
-      set.files.usedShare = 0.86;
+      set.files.usedShare = JUST_NEARLY_FULL;
       for (const member of [master, slave]) await deletesBefore(end, member);
       const reason = protocol.DefaultReason.DISK_FULL;
       expect(await letters()).toMatchObject(range(3).map(() => ({ reason, originTopic: 'orders', state: 'pending' })));
@@ -92,7 +93,7 @@ describe('the backlog of a stopped group', () => {
     for (const tags of ['common', 'rare', 'common']) await producer.send({ topic: 'orders', tags, body: tags });
     const end = await fill();
     await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([{ ...backlog, count: 1 }]));
-    set.files.usedShare = 0.86;
+    set.files.usedShare = JUST_NEARLY_FULL;
     await deletesBefore(end);
     expect([bodiesOf(await letters()), await backlogs('expiredBacklogs')]).toEqual([['rare'], []]);
   });
@@ -102,12 +103,73 @@ describe('the backlog of a stopped group', () => {
     const end = await stopWithBacklog({}, 10_000);
     set.files.usedShare = 0.84;
     await expireUntil(master, async () => expect(await backlogs('keptBacklogs')).toEqual([backlog]));
-    set.files.usedShare = 0.86;
+    set.files.usedShare = JUST_NEARLY_FULL;
     await deletesBefore(end);
     expect((await master.caller.send('orders', 'new')).code).toBe(0);
     await master.runAs('ASYNC_MASTER');
     expect(await backlogs('expiredBacklogs')).toMatchObject([backlog]);
   });
+
+  const runtimeRow = async (key: string, member = master) => (await client.admin().cluster.runtimeInfo(member.broker.address)).get(key);
+
+  it.each([0.88, 0.93, 1])(
+    'stays on master and slave while other files fill the share %s of the disk, which is reported',
+    async (share) => {
+      await start();
+      const slave = await set.addSlave(master);
+      await stopWithBacklog();
+      await hasCopiedOffset(slave);
+      set.files.usedShare = share;
+      for (const member of [master, slave]) {
+        await expireUntil(member, async () => expect(await runtimeRow('foreignUsage', member)).toContain('would protect no sender'));
+        expect([firstOffset(member), logged(member, 'the disk is ').length]).toEqual([0, 1]);
+      }
+      expect((await master.caller.send('Traffic', 'new')).code === 0).toBe(share < 0.9);
+      set.files.usedShare = 0;
+      await settled(async () => expect(await runtimeRow('foreignUsage')).toBeUndefined());
+      await consume('billing', 'orders', range(3, 1));
+    },
+  );
+
+  it.each([
+    ['prevents', 0.89999],
+    ['ends', 0.90001],
+  ])('gives way on the master alone if that %s a refusal, and on the slave before it would stop copying', async (_, share) => {
+    await start();
+    const slave = await set.addSlave(master);
+    const end = await stopWithBacklog({}, 10_000);
+    await hasCopiedOffset(slave);
+    set.files.usedShare = share;
+    await deletesBefore(end);
+    await expireUntil(slave, async () => expect(await runtimeRow('foreignUsage', slave)).toBeDefined());
+    expect(firstOffset(slave)).toBe(0);
+    set.files.usedShare = 0.94999;
+    await deletesBefore(end, slave);
+  });
+
+  it('stays if a later file that would have to go too holds a delayed message', async () => {
+    await start({ messageDelayLevel: '1h' });
+    const end = await stopWithBacklog();
+    await producer.send({ topic: 'Traffic', body: 'later', delayTimeLevel: 1 });
+    await fill();
+    await fill();
+    // Deleting two files would end the refusal.
+    set.files.usedShare = 0.9001;
+    await expireUntil(master, async () => expect(await runtimeRow('messageRefusal')).toContain('is full'));
+    expect(firstOffset(master)).toBe(0);
+    set.files.usedShare = 0.90001;
+    await deletesBefore(end);
+  });
+
+  it.each([{ cleanFileForciblyEnable: true }, { keepUnconsumedMessages: false }])(
+    'goes whatever fills the disk with %j',
+    async (config) => {
+      await start(config);
+      const end = await stopWithBacklog();
+      set.files.usedShare = 0.88;
+      await deletesBefore(end);
+    },
+  );
 
   it('gives way before the next file would use up the ample space', async () => {
     await start({ diskSpaceAmpleSize: 1e7 });

@@ -8,6 +8,8 @@ import { ClassicSet, settled, type Member } from './classic-set.js';
 
 export const HOUR_MS = 3_600_000;
 export const LETTERS = protocol.dlqTopic('billing');
+/** Deleting a single file brings a disk with this usage below the limit. */
+export const JUST_NEARLY_FULL = 0.85001;
 export const modes = ['queue', 'message'] as const;
 
 export let set: ClassicSet;

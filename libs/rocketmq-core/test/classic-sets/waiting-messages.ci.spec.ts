@@ -15,6 +15,7 @@ import {
   fill,
   firstOffset,
   HOUR_MS,
+  JUST_NEARLY_FULL,
   LETTERS,
   letters,
   listen,
@@ -165,7 +166,7 @@ describe('pending dead letters', () => {
     await start();
     await failOrders(['0']);
     for (const body of range(40, 1)) await sendLetter(body.padEnd(10_000));
-    set.files.usedShare = 0.8999;
+    set.files.usedShare = 0.89999;
     await deletesBefore(65_536);
     expect(logged(master, 'the disk has no room')).not.toEqual([]);
     set.files.usedShare = 0;
@@ -176,6 +177,7 @@ describe('pending dead letters', () => {
     await start();
     await failOrders(['0']);
     const end = await fill();
+    set.files.total = 500_000;
     set.files.usedShare = 0.98;
     await deletesBefore(end);
     expect(await pendingBodies()).toEqual(['0']);
@@ -223,7 +225,7 @@ describe('pending dead letters', () => {
     await failOrders(['0']);
     await consume('alerts', LETTERS, ['0']);
     await failOrders(['1']);
-    set.files.usedShare = 0.86;
+    set.files.usedShare = JUST_NEARLY_FULL;
     await expireAll();
     await consume('alerts', LETTERS, ['1']);
   });

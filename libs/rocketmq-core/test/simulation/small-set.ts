@@ -8,7 +8,7 @@ import { disposableStore } from '../../testing/store-fixtures.js';
 
 export const NAMESRV_HOST = '10.0.2.1';
 const SEGMENT_SIZE = 32 * 1024;
-const DISK_SEGMENTS = 48;
+export const DISK_SEGMENTS = 48;
 /** What is on the disk beside the log. */
 const OTHER_SEGMENTS = 4;
 const DAY_MS = 86_400_000;
@@ -53,6 +53,8 @@ export class SmallSet {
   private master: Replica = { host: '10.0.0.1', files: new MemoryFileSystem() };
   private slave: Replica = { host: '10.0.0.2', files: new MemoryFileSystem() };
   private skippedMs = 0;
+  /** The size of somebody else's file on the master's disk, in segments. */
+  private foreignSegments = 0;
 
   constructor(
     private readonly network: MemoryNetwork,
@@ -67,6 +69,18 @@ export class SmallSet {
   /** The highest disk usage of a replica, from 0 to 1. */
   get peakShare(): number {
     return (this.peakSegments + OTHER_SEGMENTS) / DISK_SEGMENTS;
+  }
+
+  /** The present disk usage of the master, from 0 to 1. */
+  get masterShare(): number {
+    const { total, free } = this.master.files.spaceSync();
+    return 1 - free / total;
+  }
+
+  /** Lets somebody else's file fill the master's disk up to this share. 0 removes that file. */
+  fillTo(share: number): void {
+    this.foreignSegments = 0;
+    this.foreignSegments = Math.max(0, (share - this.masterShare) * DISK_SEGMENTS);
   }
 
   get isReady(): boolean {
@@ -137,7 +151,8 @@ export class SmallSet {
       const { operationCount } = files;
       if (measured.operationCount !== operationCount) measured = { operationCount, segments: files.listSync('/store/commitlog').length };
       this.peakSegments = Math.max(this.peakSegments, measured.segments);
-      return { total: DISK_SEGMENTS * SEGMENT_SIZE, free: (DISK_SEGMENTS - OTHER_SEGMENTS - measured.segments) * SEGMENT_SIZE };
+      const used = OTHER_SEGMENTS + measured.segments + (replica === this.master ? this.foreignSegments : 0);
+      return { total: DISK_SEGMENTS * SEGMENT_SIZE, free: Math.max(0, DISK_SEGMENTS - used) * SEGMENT_SIZE };
     };
     const config = { ...common, ...this.config, ...role, bindAddress: host };
     const broker = new Broker({

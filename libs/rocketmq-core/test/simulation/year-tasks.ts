@@ -22,6 +22,7 @@ const plantedFaults = {
         original.put.call(this, ...configs.map((config) => ({ ...config, subscriptionDataSet: undefined })));
       },
     })),
+  'kept files give way to any foreign file': () => patch(DiskWatchLoop, () => ({ protectsSenders: () => true })),
   'dead letters are kept at any price': () => patch(DiskWatchLoop, () => ({ copyBudget: () => Infinity })),
 };
 export type YearFault = keyof typeof plantedFaults;

@@ -17,12 +17,14 @@ describe('a year on a small disk', () => {
     const { violation, tally } = await apart.run('troubled', { seed, days: 365, isTraced: process.env.SEED !== undefined });
     expect(violation).toBeUndefined();
     const steps = ['a backlog becomes dead letters', 'a backlog gives way', 'a large holder is named', 'letters give way'];
-    expect(Object.keys(tally)).toEqual(expect.arrayContaining([...steps, 'the set fails over', 'a backup is restored']));
+    const foreign = ['kept files give way to a foreign file', 'kept files outlast a foreign file'];
+    expect(Object.keys(tally)).toEqual(expect.arrayContaining([...steps, ...foreign, 'the set fails over', 'a backup is restored']));
   });
 
   it.each<[YearFault, number, string | RegExp]>([
     ['a deletion is not reported', 70, 'without a report'],
     ['a subscription is not stored', 10, 'without a report'],
+    ['kept files give way to any foreign file', 6, 'in vain'],
     ['dead letters are kept at any price', 365, /a send was refused|% full/],
   ])('fails when %s', async (fault, days, violation) => {
     expect((await apart.run('troubled', { seed: 1, days, fault })).violation).toMatch(violation);

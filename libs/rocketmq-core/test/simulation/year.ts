@@ -8,7 +8,7 @@ import { MemoryNetwork } from '../../testing/memory-network.js';
 import { Scheduler, SimulatedProcess } from '../../testing/scheduler.js';
 import { SeededRandom } from '../../testing/seeded-random.js';
 import { pick } from './faults.js';
-import { NAMESRV_HOST, SmallSet } from './small-set.js';
+import { DISK_SEGMENTS, NAMESRV_HOST, SmallSet } from './small-set.js';
 
 /** A consumer group as its owners know it. */
 interface Group {
@@ -30,9 +30,13 @@ const STEPS = [
   ['take much of the disk', 'a large holder is named'],
   ['were pending dead letters', 'letters give way'],
 ] as const;
+const GIVING_WAY = ['a backlog becomes dead letters', 'a backlog gives way', 'letters give way'];
+/** How far somebody else's file fills the disk, in turn. */
+const FOREIGN_SHARES = [1, 0.87, 0.93, 0.89, 0.97];
+const FOREIGN_PERIOD_DAYS = 12;
 /** Above this disk usage, a slave takes nothing from its master, which then cannot confirm a send. */
 const RESERVE_END = 0.95;
-const PROBLEMS = ['keptBacklogs', 'expiredBacklogs', 'unsubscribedTopics', 'largeHolders', 'messageRefusal'];
+const PROBLEMS = ['keptBacklogs', 'expiredBacklogs', 'unsubscribedTopics', 'largeHolders', 'messageRefusal', 'foreignUsage'];
 
 const idOf = ({ body }: ReceivedMessage) => body.toString().trimEnd();
 
@@ -62,7 +66,7 @@ export class Year {
     this.producer = this.client.producer({ group: 'shop' });
   }
 
-  /** Groups and letters are forgotten, releases rolled back and groups renamed, and the set fails over and is restored. @throws Error for a broken promise */
+  /** Groups and letters are forgotten, releases rolled back and groups renamed, other files fill the disk, and the set fails over and is restored. @throws Error for a broken promise */
   async troubled(days: number): Promise<void> {
     await this.open();
     // Its first release runs before any of its topics exists, and is then away for a week.
@@ -75,6 +79,7 @@ export class Year {
       if (this.day === 7) await this.do(this.deploy(early, early.topics));
       if (this.day > 7) await this.happen();
       await this.liveDay(DAILY);
+      if (this.day % FOREIGN_PERIOD_DAYS === 5) await this.meetForeignFile();
       if (this.set.peakShare > RESERVE_END) throw new Error(`on day ${this.day}, a disk was ${this.set.peakShare * 100} % full`);
     }
     await this.judge(true);
@@ -144,6 +149,26 @@ export class Year {
     }
     this.note(name, group.name);
     await this.awaitSet();
+  }
+
+  /** Whatever gives way to the file must bring the disk below 85%, or let the next segment fit below 90%. */
+  private async meetForeignFile(): Promise<void> {
+    const { set, tally } = this;
+    const share = FOREIGN_SHARES[Math.floor(this.day / FOREIGN_PERIOD_DAYS) % FOREIGN_SHARES.length] ?? 1;
+    const givenUp = () => GIVING_WAY.reduce((sum, step) => sum + (tally[step] ?? 0), 0);
+    const before = givenUp();
+    set.fillTo(share);
+    await this.scheduler.advance(2500);
+    const limit = share + 1 / DISK_SEGMENTS > 0.9 ? 0.9 : 0.85;
+    if (givenUp() > before && set.masterShare > limit)
+      throw new Error(`on day ${this.day}, messages gave way in vain: the disk is still ${set.masterShare * 100} % used`);
+    const info = await this.do(this.client.admin().cluster.runtimeInfo(set.address));
+    if (info.has('messageRefusal') && info.has('keptBacklogs') && !info.has('foreignUsage'))
+      throw new Error(`on day ${this.day}, sends are refused for a backlog without a report`);
+    if (givenUp() > before) this.note('kept files give way to a foreign file');
+    if (info.has('foreignUsage')) this.note('kept files outlast a foreign file');
+    set.fillTo(0);
+    await this.scheduler.advance(600);
   }
 
   private async liveDay(topics: readonly (keyof typeof BODY_SIZES)[]): Promise<void> {

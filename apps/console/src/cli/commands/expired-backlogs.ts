@@ -11,6 +11,7 @@ interface Backlog {
   readonly count: number;
   readonly atMs: number;
   readonly size: number;
+  readonly gaveWay?: boolean;
 }
 
 const orGiveUp = ({ group, topic }: Backlog) =>
@@ -51,7 +52,7 @@ async function problemsAt({ admin }: Session, { brokerName, address }: BrokerNod
     }),
     ...problemsIn('expiredBacklogs', (backlog) => {
       const by = `by ${zonedTime(new Date(backlog.atMs))}, retention had deleted`;
-      const keep = 'for longer with keepUnconsumedMessages=true and a larger disk';
+      const keep = `for longer with ${backlog.gaveWay === true ? '' : 'keepUnconsumedMessages=true and '}a larger disk`;
       if (backlog.kind === undefined)
         return [
           'expired-backlog',

@@ -13,16 +13,24 @@ async function absentMasters({ admin }: Session): Promise<string[]> {
   );
 }
 
-async function refusals(session: Session): Promise<string[]> {
+/** The kinds of problems by their keys in the statistics of our brokers. docs/formats/extensions.md */
+const DISK_PROBLEMS = { foreignUsage: 'foreign-usage', slaveDiskReserve: 'slave-disk' };
+
+async function problemsOfRunning(session: Session): Promise<ApplicationProblem[]> {
   const { items, failures } = await session.admin.cluster.status();
   for (const { brokerName, error } of failures)
     session.omit(error, brokerName, `${brokerName} was not checked for refusing messages: ${String(error)}`);
-  return items.flatMap(({ role, brokerName, address, refusal }) =>
-    refusal === undefined ? [] : `the ${role} of ${brokerName} at ${address} refuses messages: ${refusal}`,
-  );
+  return items.flatMap(({ role, brokerName, address, refusal, all }) => {
+    const broker = `the ${role} of ${brokerName} at ${address}`;
+    const disk = Object.entries(DISK_PROBLEMS).flatMap(([key, kind]) => {
+      const text = all.get(key);
+      return text === undefined ? [] : { kind, text: `${broker} reports: ${text}` };
+    });
+    return refusal === undefined ? disk : [{ kind: 'not-accepting', text: `${broker} refuses messages: ${refusal}` }, ...disk];
+  });
 }
 
-/** One problem for each broker that accepts no messages. */
+/** One problem for each broker that accepts no messages, or whose disk will soon prevent that. */
 export async function refusingBrokers(session: Session): Promise<ApplicationProblem[]> {
-  return [...(await absentMasters(session)), ...(await refusals(session))].map((text) => ({ kind: 'not-accepting', text }));
+  return [...(await absentMasters(session)).map((text) => ({ kind: 'not-accepting', text })), ...(await problemsOfRunning(session))];
 }

@@ -16,6 +16,8 @@ export interface Loss extends Backlog {
 export interface ExpiredBacklog extends Loss {
   /** When the last of its messages was deleted, ms since the epoch. For a topic without a subscription, it is the time of the first. */
   readonly atMs: number;
+  /** Whether they were kept until they had to give way to senders. */
+  readonly gaveWay?: boolean;
 }
 
 interface Content {
@@ -114,12 +116,14 @@ export class ExpiredBacklogs {
   }
 
   private report(loss: Loss): void {
-    const { clock, logger, isMaster } = this.options;
+    const { clock, config, logger, isMaster } = this.options;
     const { kind, group, topic, count } = loss;
     const last = this.backlogs.get(keyOfLoss(loss));
     const earlier = last && this.isListed(last) ? last : undefined;
     const isRepeat = kind === 'unsubscribed' && earlier !== undefined;
-    this.backlogs.set(keyOfLoss(loss), { ...loss, count: count + (earlier?.count ?? 0), atMs: isRepeat ? earlier.atMs : clock.now() });
+    const atMs = isRepeat ? earlier.atMs : clock.now();
+    const gaveWay = kind !== 'unsubscribed' && config.keepUnconsumedMessages;
+    this.backlogs.set(keyOfLoss(loss), { ...loss, count: count + (earlier?.count ?? 0), atMs, ...(gaveWay && { gaveWay }) });
     logger.log(isMaster && !isRepeat ? 'warn' : 'info', `retention has deleted ${messagesOf(loss)}${this.causeOf(loss)}`, {
       group,
       topic,

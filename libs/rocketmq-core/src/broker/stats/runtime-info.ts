@@ -26,6 +26,8 @@ export interface RuntimeInfoSource {
   readonly nowMs: number;
   readonly clockSkewMs: number;
   readonly suspicion: Pick<StoreSuspicion, 'reason' | 'damage'>;
+  /** By the key under which each one is listed. */
+  readonly diskProblems?: Readonly<Record<string, string | undefined>>;
   /** Why the broker accepts no messages, with the remedy. */
   readonly refusal?: string | undefined;
   /** Why a promoted slave is not the master yet. */
@@ -148,6 +150,7 @@ export function runtimeInfo(source: RuntimeInfoSource): Map<string, string> {
     ['machineTimestamp', String(source.nowMs + source.clockSkewMs)],
     ...(source.refusal === undefined ? [] : [['messageRefusal', source.refusal] as const]),
     ...(source.waitingForName === undefined ? [] : [['waitingForName', source.waitingForName] as const]),
+    ...Object.entries(source.diskProblems ?? {}).flatMap(([key, text]) => (text === undefined ? [] : [[key, text] as const])),
     ...listRow('keptBacklogs', source.keptBacklogs),
     ...listRow('expiredBacklogs', source.expiredBacklogs),
     ...listRow('unsubscribedTopics', source.unsubscribedTopics),

@@ -51,6 +51,18 @@ export class OwedGuard {
     return false;
   }
 
+  /** Whether the log before this offset has a message that retention can neither copy forward nor give up. @throws OperationFailed */
+  async awaitsDelivery(physicalEnd: number): Promise<boolean> {
+    try {
+      for await (const { kind } of this.owedBefore(physicalEnd))
+        if (kind !== 'dead letter' && kind !== 'abandoned transaction') return true;
+    } catch (error) {
+      // An unreadable later file must not keep the disk full. Each file is examined again before it is deleted.
+      if (!isOperationFailed(error) || error.reason !== 'io') throw error;
+    }
+    return false;
+  }
+
   /** Call it before a file is deleted regardless of its owed messages. */
   async logLosses({ path, physicalEnd }: FirstFile): Promise<void> {
     const losses = new Map<string, Loss>();
