@@ -201,6 +201,15 @@ export interface WaitingList<Row> extends PartialResult {
 export interface PendingList {
   readonly pending: readonly (
     | { readonly kind: 'backlog'; readonly count: number; readonly group: string; readonly topic: string }
-    | { readonly kind: 'retries' | 'delayed' | 'transactions' | 'deadLetters'; readonly count: number }
+    | { readonly kind: 'retries' | 'delayed' | 'transactions' | 'deadLetters' | 'letterStates'; readonly count: number }
   )[];
+  /** The kinds that the viewer may not count. The deletion then needs force too. */
+  readonly uncounted: readonly { readonly kind: PendingList['pending'][number]['kind']; readonly reason: string }[];
+  /** For a topic: the messages that stay with their groups, and need no force. With `isPartial`, there may be more. */
+  readonly orphaned?: readonly {
+    readonly kind: 'retries' | 'deadLetters';
+    readonly group: string;
+    readonly count: number;
+    readonly isPartial: boolean;
+  }[];
 }

@@ -188,7 +188,7 @@ describe('groups', () => {
     await api.call('POST group/reset', { group, topic, to: 'first' });
     await api.call('PUT group', { group, consumeEnable: false });
     expect(await api.call('GET group', { group })).toMatchObject({ lag: 5, settings: { consumeEnable: false, retryMaxTimes: 3 } });
-    expect(await api.call('GET group/pending', { group })).toEqual({ pending: [{ kind: 'backlog', count: 5, group, topic }] });
+    expect((await api.call('GET group/pending', { group })).pending).toEqual([{ kind: 'backlog', count: 5, group, topic }]);
     await expect(api.call('DELETE group', { group })).rejects.toThrow(`5 messages that group ${group} has not consumed`);
     await api.call('DELETE group', { group, force: true });
     await expect(api.call('GET group', { group })).rejects.toMatchObject({ code: 'not-found' });

@@ -164,6 +164,12 @@ export const RESETS_ALL_MEMBERS = 'resetsAllMembers';
 export const ROUTES_RESENT_LETTERS = 'routesResentLetters';
 
 /**
+ * An extra field of QUERY_TOPIC_CONSUME_BY_WHO, which Apache ignores. If the request has it, so does the answer: the topics that the broker
+ * would delete together with this one, separated by commas.
+ */
+export const DELETED_WITH = 'deletedWith';
+
+/**
  * An extra field of GET_TOPIC_STATS_INFO, which Apache ignores. If the request has it and the topic has ever been deleted, the answer has only
  * this field, with the physical offset of the last deletion.
  */

@@ -161,14 +161,26 @@ const deleteTopic = defineCommand({
   options: {
     topic: topicOption,
     clusterName: optional('c', name, 'the cluster name; required if there is more than one cluster'),
-    force: flag('', 'delete the topic even if it has unconsumed or delayed messages, undecided transactions or pending dead letters'),
+    force: flag(
+      '',
+      'delete the topic even if it has unconsumed or delayed messages, waiting POP retries, undecided transactions or pending dead letters',
+    ),
   },
   async run({ topic, clusterName: named, force }, session) {
     const clusterName = named ?? (await onlyCluster(session, 'specify a cluster with -c'));
     const scope = await findScope(session, { clusterName });
     await findRoute(session, topic);
     noteReach(session, scope);
+    const addresses = scope.masters.map(({ address }) => address);
+    // These counts only inform, so the deletion itself reports a broker that fails.
+    const orphaned = await session.admin.topics.orphaned(topic, addresses).catch(() => []);
     await session.admin.topics.delete(topic, { cluster: clusterName }, { force });
+    for (const { kind, group, count, isPartial } of orphaned) {
+      const what = kind === 'retries' ? 'waiting retries' : 'pending dead letters';
+      session.output.note(
+        `the group ${group} keeps its ${what} from ${topic} (${isPartial ? 'at least ' : ''}${count}), which have lost their topic`,
+      );
+    }
     return { cluster: clusterName, deleted: topic };
   },
 });

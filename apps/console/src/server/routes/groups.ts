@@ -142,7 +142,7 @@ export const groupHandlers = {
     }, 'save the settings again');
   },
 
-  'GET group/pending': async ({ group }, view) => ({ pending: await view.admin.groups.pending(group, await allMasters(view)) }),
+  'GET group/pending': async ({ group }, view) => view.admin.groups.pending(group, await allMasters(view)),
 
   async 'DELETE group'({ group, force }, view) {
     const addresses = (await view.admin.cluster.scope()).masters.map(({ address }) => address);

@@ -2,7 +2,7 @@ import { type BrokerNode, type ClusterResult, isOperationFailed } from 'rocketmq
 import { acrossBrokers, topicKind } from 'rocketmq-core/internal/client';
 import { isDlqTopic, isRetryTopic } from 'rocketmq-core/internal/protocol';
 import { sleep, SystemClock } from 'rocketmq-core/internal/runtime';
-import type { TopicKind, TopicOnBroker, TopicRow } from '../../api/index.js';
+import type { PendingList, TopicKind, TopicOnBroker, TopicRow } from '../../api/index.js';
 import { ApiError, complete, problemsOf } from '../api-error.js';
 import { rounded } from '../cluster/broker-monitor.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
@@ -181,7 +181,11 @@ export const topicHandlers = {
     if (brokerNames === undefined) scope.assertComplete('save the settings again');
   },
 
-  'GET topic/pending': async ({ topic }, view) => ({ pending: await view.admin.topics.pending(topic, await allMasters(view, topic)) }),
+  async 'GET topic/pending'({ topic }, view): Promise<PendingList> {
+    const { topics } = view.admin;
+    const masters = await allMasters(view, topic);
+    return { ...(await topics.pending(topic, masters)), orphaned: await topics.orphaned(topic, masters) };
+  },
 
   async 'DELETE topic'({ topic, force }, view) {
     await requireTopic(view, topic);

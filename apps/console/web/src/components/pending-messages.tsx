@@ -5,18 +5,37 @@ import { useI18n } from '../i18n/index.js';
 import { Loaded } from './loaded.js';
 import { Notice } from './status.js';
 
-function Counts({ pending }: PendingList) {
+const needsForce = ({ pending, uncounted }: PendingList) => pending.length > 0 || uncounted.length > 0;
+
+function Lines({ lines, ...notice }: { tone: 'bad' | 'warning' | 'info'; title: string; lines: readonly string[] }) {
+  return (
+    lines.length > 0 && (
+      <Notice {...notice}>
+        {lines.map((line) => (
+          <div key={line}>{line}</div>
+        ))}
+      </Notice>
+    )
+  );
+}
+
+function Counts(list: PendingList) {
   const { t, format } = useI18n();
-  if (pending.length === 0) return <p>{t.pending.none}</p>;
-  const lines = pending.map(
-    (one) => `${one.kind === 'backlog' ? t.pending.backlog(one.group, one.topic) : t.pending[one.kind]}${format.number(one.count)}`,
+  const { pending, uncounted, orphaned = [] } = list;
+  const { kinds } = t.pending;
+  const destroyed = pending.map((one) =>
+    t.pending.line(one.kind === 'backlog' ? t.pending.backlog(one.group, one.topic) : kinds[one.kind], format.number(one.count)),
+  );
+  const surviving = orphaned.map(({ kind, group, count, isPartial }) =>
+    t.pending.line(`${kinds[kind]} (${group})`, `${isPartial ? '≥ ' : ''}${format.number(count)}`),
   );
   return (
-    <Notice tone="bad" title={t.pending.title}>
-      {lines.map((line) => (
-        <div key={line}>{line}</div>
-      ))}
-    </Notice>
+    <>
+      {!needsForce(list) && orphaned.length === 0 && <p>{t.pending.none}</p>}
+      <Lines tone="bad" title={t.pending.title} lines={destroyed} />
+      <Lines tone="warning" title={t.pending.uncounted} lines={uncounted.map(({ kind }) => kinds[kind])} />
+      <Lines tone="info" title={t.pending.orphaned} lines={surviving} />
+    </>
   );
 }
 
@@ -27,7 +46,7 @@ export function PendingMessages(subject: { topic: string } | { group: string }) 
   return (
     <>
       <Loaded query={query}>{(list) => <Counts {...list} />}</Loaded>
-      {query.isFetchedAfterMount && (query.isError || query.data?.pending.length !== 0) && (
+      {query.isFetchedAfterMount && (query.isError || query.data === undefined || needsForce(query.data)) && (
         <Form.Item name="force" valuePropName="checked" preserve={false}>
           <Checkbox>{t.forceDeletion}</Checkbox>
         </Form.Item>

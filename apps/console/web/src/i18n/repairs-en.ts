@@ -3,11 +3,27 @@ export const repairs = {
   pending: {
     title: 'These messages have not been handled yet',
     none: 'No message is pending.',
-    backlog: (group: string, topic: string) => `Messages in ${topic} that ${group} has not consumed: `,
-    retries: 'Waiting retries: ',
-    delayed: 'Delayed messages: ',
-    transactions: 'Undecided transactions: ',
-    deadLetters: 'Pending dead letters: ',
+    uncounted: 'You may not count these messages, so there may be some',
+    orphaned: 'These messages stay with their groups, but can no longer be resent to this topic',
+    line: (label: string, count: string) => `${label}: ${count}`,
+    backlog: (group: string, topic: string) => `Messages in ${topic} that ${group} has not consumed`,
+    kinds: {
+      backlog: 'Unconsumed messages',
+      retries: 'Waiting retries',
+      delayed: 'Delayed messages',
+      transactions: 'Undecided transactions',
+      deadLetters: 'Pending dead letters',
+      letterStates: 'Records of resent or dismissed dead letters',
+    },
+  },
+  idle: {
+    title: 'Topics without a consumer',
+    remove: 'Unsubscribe',
+    removed: (topic: string) => `Unsubscribed from ${topic}`,
+    lag: (lag: string) => `Unconsumed messages: ${lag}`,
+    dropped: (topic: string, lag: string) => `${lag} in dropped topic ${topic}`,
+    loss: (lag: string) =>
+      `The brokers will stop keeping this topic's messages for the group, and delete its offsets there. Unconsumed messages: ${lag}, including any that its filter excludes.`,
   },
   reset: {
     action: 'Reset offsets',

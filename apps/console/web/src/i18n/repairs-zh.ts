@@ -3,11 +3,27 @@ export const repairs = {
   pending: {
     title: '以下消息尚未处理',
     none: '没有待处理的消息。',
-    backlog: (group: string, topic: string) => `${topic} 中 ${group} 尚未消费的消息：`,
-    retries: '等待重试的消息：',
-    delayed: '延时消息：',
-    transactions: '未决的事务：',
-    deadLetters: '待处理的死信：',
+    uncounted: '你无权统计以下消息，因此可能仍有这类消息',
+    orphaned: '以下消息会保留在各自的消费者组中，但无法再重发到此主题',
+    line: (label: string, count: string) => `${label}：${count}`,
+    backlog: (group: string, topic: string) => `${topic} 中 ${group} 尚未消费的消息`,
+    kinds: {
+      backlog: '未消费的消息',
+      retries: '等待重试的消息',
+      delayed: '延时消息',
+      transactions: '未决的事务',
+      deadLetters: '待处理的死信',
+      letterStates: '已重发或已忽略死信的状态记录',
+    },
+  },
+  idle: {
+    title: '没有消费者的主题',
+    remove: '取消订阅',
+    removed: (topic: string) => `已取消对 ${topic} 的订阅`,
+    lag: (lag: string) => `尚未消费的消息：${lag} 条`,
+    dropped: (topic: string, lag: string) => `${lag} 条积压在不再消费的 ${topic}`,
+    loss: (lag: string) =>
+      `Broker 将不再为该组保留此主题的消息，并删除该组在此主题上的消费位点。尚未消费的消息（包括被其过滤条件排除的）：${lag} 条。`,
   },
   reset: {
     action: '重置消费位点',

@@ -1,5 +1,6 @@
 import { RequestRejected } from '../../base/index.js';
 import {
+  DELETED_WITH,
   CloneGroupOffset,
   encodeConsumeStats,
   encodeGroupList,
@@ -39,6 +40,7 @@ import { commitAsReset, commitForAdmin, commitForConsumer, needsReset } from './
 import { invokeBrokerToResetOffset } from './reset-offset.js';
 import { serve, serveWith, type RequestParts, type Requests } from './serve.js';
 import { anyBroker, offsetChange } from './served-by.js';
+import { popRetryTopicsOf } from './topics.js';
 
 type ConsumingParts = Pick<
   RequestParts,
@@ -256,10 +258,12 @@ export const consumingRequests = {
   }),
 
   /** Groups that are online for the topic, and groups that ever committed there. */
-  QueryTopicConsumeByWho: serve(QueryTopicConsumeByWho, 'admin', anyBroker, ({ header }, { consumers, offsets }) => {
+  QueryTopicConsumeByWho: serve(QueryTopicConsumeByWho, 'admin', anyBroker, ({ header, ext }, parts) => {
+    const { consumers, offsets } = parts;
     const topic = need(header, 'topic');
     const groupList = [...new Set([...consumers.groupsOf(topic), ...offsets.groupsOf(topic)])];
-    return { code: ResponseCode.SUCCESS, body: encodeGroupList({ groupList }) };
+    const extra = ext.has(DELETED_WITH) && { ext: new Map([[DELETED_WITH, popRetryTopicsOf(topic, parts).join()]]) };
+    return { code: ResponseCode.SUCCESS, body: encodeGroupList({ groupList }), ...extra };
   }),
 
   /** Topics in which the group ever committed. */

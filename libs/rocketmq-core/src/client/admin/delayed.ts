@@ -88,16 +88,7 @@ export class DelayedAdmin {
 
   /** The failed messages of all groups that wait for their next attempt, last stored first. `topic` is the retry topic. @throws InvalidInput */
   retries(options: ScanOptions = {}): Promise<MessagePage<DelayedMessage>> {
-    return scanWaiting<DelayedMessage>(this.call, this.store, options, async ({ address }) => {
-      const settings = await this.cluster.settings(address, options);
-      const timers = hasTimer(settings) ? await this.timerCounts(address, options) : undefined;
-      // The timer's queue also has all messages that it has delivered, so it is read only when a retry waits in it.
-      const withTimer = timers?.some(({ topic }) => isRetryTopic(topic)) ?? false;
-      return (await this.scanRanges(address, settings, withTimer, options)).map((range) => ({
-        ...range,
-        select: (message) => (isRetryTopic(destinationOf(message)) ? range.select(message) : undefined),
-      }));
-    });
+    return scanWaiting(this.call, this.store, options, ({ address }) => this.retryRanges(address, options));
   }
 
   /** Counts the waiting messages of one broker by reading them. @internal */
@@ -122,6 +113,18 @@ export class DelayedAdmin {
     const reported = (await this.timerMetrics(address, limits)).get(topic)?.count;
     if (reported !== undefined) return inLevels + (reported > VERIFIED_MAX ? reported : await count(queues));
     return inLevels + (await count(queues.map((range) => ({ ...range, from: Math.max(range.from, range.to - behind) }))));
+  }
+
+  /** Counts the retries of one topic's messages that are not due yet, by their retry topic. @internal */
+  async retriesFrom(topic: string, address: string, limits: AdminCallLimits): Promise<ReadonlyMap<string, number>> {
+    const counts = new Map<string, number>();
+    for (const range of await this.retryRanges(address, limits))
+      for await (const record of this.store.read(range, limits)) {
+        const isOfTopic = record.properties.get(PropertyName.RETRY_TOPIC) === topic;
+        const retry = isOfTopic ? await range.select(storedMessage(record, range.queue)) : undefined;
+        if (retry !== undefined) counts.set(retry.topic, (counts.get(retry.topic) ?? 0) + 1);
+      }
+    return counts;
   }
 
   /** Whether the broker will discard a delayed message, because its topic has been deleted since it was sent. @internal */
@@ -177,6 +180,17 @@ export class DelayedAdmin {
         if (matches?.(message) !== false && (await range.select(message)) !== undefined) count += 1;
       }
     return count;
+  }
+
+  private async retryRanges(address: string, limits: AdminCallLimits): Promise<ScanRange<DelayedMessage>[]> {
+    const settings = await this.cluster.settings(address, limits);
+    const timers = hasTimer(settings) ? await this.timerCounts(address, limits) : undefined;
+    // The timer's queue also has all messages that it has delivered, so it is read only when a retry waits in it.
+    const withTimer = timers?.some(({ topic }) => isRetryTopic(topic)) ?? false;
+    return (await this.scanRanges(address, settings, withTimer, limits)).map((range) => ({
+      ...range,
+      select: (message) => (isRetryTopic(destinationOf(message)) ? range.select(message) : undefined),
+    }));
   }
 
   private async scanRanges(

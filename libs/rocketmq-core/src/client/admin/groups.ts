@@ -29,6 +29,7 @@ import {
   ResponseCode,
   retryTopic,
   SetMessageRequestMode,
+  stateTopicOf,
   SubscriptionGroupConfig,
   SubscriptionList,
   type SubscriptionRow,
@@ -38,11 +39,10 @@ import {
 } from '../../protocol/index.js';
 import { parseSwitch, ranged } from '../config/ranges.js';
 import { type CallRefused, InvalidInput, isCallRefused, isNoPermission } from '../errors.js';
-import { progressGroupOf } from '../reserved-names.js';
 import type { AdminCall, AdminCallLimits, AdminTarget } from './admin-call.js';
 import { REPEAT } from './broker-scope.js';
 import { unlessCallRefused, unlessRefusedWith } from './cluster-result.js';
-import type { DeletionGuard, PendingCount } from './deletion-guard.js';
+import { type DeletionGuard, type DoomedTopic, isLastingRefusal, type PendingCount, type PendingReport } from './deletion-guard.js';
 import { everyPage } from './pages.js';
 import { backlogOf, queueLags } from './queue-lags.js';
 import { committedProgress } from './queue-progress.js';
@@ -65,7 +65,8 @@ interface StatsHeader {
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
 const lagsOf = (rows: readonly GroupProgress[]): number[] => rows.map(({ offsets }) => backlogOf(offsets).lag);
 
-const topicsOf = (group: string) => [retryTopic(group), dlqTopic(group)];
+/** The topics that belong to a group, apart from its POP retry topics. */
+const topicsOf = (group: string) => [retryTopic(group), dlqTopic(group), stateTopicOf(group)];
 
 /** Manages consumer groups. As Java: the group part of DefaultMQAdminExt. */
 export class GroupAdmin {
@@ -109,12 +110,13 @@ export class GroupAdmin {
   }
 
   /** What the group still waits for on these brokers: its backlog, its retries and its dead letters. @internal */
-  async pending(group: string, addresses: readonly string[], limits: AdminCallLimits = {}): Promise<readonly PendingCount[]> {
-    const consumedAt = async (address: string) => [
-      ...(await this.rowsAt(address, { consumerGroup: group }, limits)).map(({ queue }) => queue.topic).filter((one) => !isRetryTopic(one)),
-      ...(await this.laggingAt(address, group, limits)).map(({ topic }) => topic),
-    ];
-    return this.pendingIn(group, addresses, async (address) => [...(await consumedAt(address)), ...topicsOf(group)], limits);
+  pending(group: string, addresses: readonly string[], limits: AdminCallLimits = {}): Promise<PendingReport> {
+    return this.pendingIn(group, addresses, { withBacklog: true, deleteTopics: true }, limits);
+  }
+
+  /** The topics that are deleted with the group on all of these brokers. Not all of them need exist. @internal */
+  async ownTopics(group: string, addresses: readonly string[], limits: AdminCallLimits = {}): Promise<string[]> {
+    return topicsOf(group).toSpliced(1, 0, ...(await this.popRetryTopicsAt(addresses, group, limits)));
   }
 
   /**
@@ -136,23 +138,40 @@ export class GroupAdmin {
     await this.guard?.assertNone(`group ${group}`, this.pending(group, addresses));
   }
 
-  /** @param topicsAt the topics to count beside the group's POP retry topics */
+  /** Counts the topics that `delete` removes, and with `withBacklog` also what the group has not consumed of the others. */
   private async pendingIn(
     group: string,
     addresses: readonly string[],
-    topicsAt: (address: string) => readonly string[] | Promise<readonly string[]>,
+    { withBacklog, deleteTopics }: { readonly withBacklog: boolean; readonly deleteTopics: boolean },
     limits: AdminCallLimits,
-  ): Promise<readonly PendingCount[]> {
+  ): Promise<PendingReport> {
     const { call } = this;
-    const doomedAt = async (address: string) => {
-      const topics = [...(await topicsAt(address)), ...(await this.popRetryTopicsAt(address, group, limits))];
-      return Array.from(new Set(topics.map((topic) => call.nameInCluster(topic))), (topic) => ({
-        address,
-        topic,
-        reader: call.nameInCluster(group),
-      }));
-    };
-    return (await this.guard?.count((await Promise.all(addresses.map(doomedAt))).flat(), limits)) ?? [];
+    const refusals = new Map<PendingCount['kind'], string>();
+    const unlessRefused = (kind: PendingCount['kind'], listing: Promise<string[]>) =>
+      listing.catch((error: unknown) => {
+        if (!isLastingRefusal(error)) throw error;
+        refusals.set(kind, error.message);
+        return [];
+      });
+    const own = deleteTopics ? topicsOf(group) : [];
+    for (const address of addresses) own.push(...(await unlessRefused('retries', this.popRetryTopicsAt([address], group, limits))));
+    const doomed: DoomedTopic[] = [];
+    const reader = call.nameInCluster(group);
+    for (const address of addresses) {
+      const consumed = withBacklog ? await unlessRefused('backlog', this.consumedAt(address, group, limits)) : [];
+      for (const topic of own) doomed.push({ address, topic: call.nameInCluster(topic), reader });
+      for (const topic of consumed) doomed.push({ address, topic: call.nameInCluster(topic), reader, stays: true });
+    }
+    const { pending = [], uncounted = [] } = (await this.guard?.count(doomed, limits)) ?? {};
+    for (const { kind, reason } of uncounted) refusals.set(kind, reason);
+    return { pending, uncounted: Array.from(refusals, ([kind, reason]) => ({ kind, reason })) };
+  }
+
+  private async consumedAt(address: string, group: string, limits: AdminCallLimits): Promise<string[]> {
+    return [
+      ...(await this.rowsAt(address, { consumerGroup: group }, limits)).map(({ queue }) => queue.topic).filter((one) => !isRetryTopic(one)),
+      ...(await this.laggingAt(address, group, limits)).map(({ topic }) => topic),
+    ];
   }
 
   /**
@@ -175,17 +194,14 @@ export class GroupAdmin {
     const cleanOffset = parseSwitch(withOffsets);
     if ((deleteTopics || cleanOffset) && !parseSwitch(force)) {
       const masters = await this.call.masters(target, limits);
-      await this.guard?.assertNone(
-        `group ${group}`,
-        this.pendingIn(group, masters, () => (deleteTopics ? topicsOf(group) : []), limits),
-      );
+      await this.guard?.assertNone(`group ${group}`, this.pendingIn(group, masters, { withBacklog: false, deleteTopics }, limits));
     }
     await this.call.change(target, limits, async (address) => {
       // Only the offsets name these topics. Without them, a new group of this name would get all old retries again.
-      const retryTopics = cleanOffset ? await this.popRetryTopicsAt(address, group, limits).catch(unlessCallRefused) : [];
+      const retryTopics = cleanOffset ? await this.popRetryTopicsAt([address], group, limits).catch(unlessCallRefused) : [];
       await this.call.broker(address, DeleteSubscriptiongroup, { groupName: group, cleanOffset, removeOffset: cleanOffset }, limits);
       for (const topic of retryTopics ?? []) await this.deleteTopicAt(address, topic, limits).catch(unlessCallRefused);
-      for (const topic of deleteTopics ? [...topicsOf(group), retryTopic(progressGroupOf(group))] : [])
+      for (const topic of deleteTopics ? topicsOf(group) : [])
         if ((await this.topics.config(topic, address, limits)) !== undefined) await this.deleteTopicAt(address, topic, limits);
     });
   }
@@ -437,14 +453,15 @@ export class GroupAdmin {
   }
 
   /** Leaves out a name that another group uses too: `%RETRY%a_b` may also be the retry topic of a group `a_b`. */
-  private async popRetryTopicsAt(address: string, group: string, limits: AdminCallLimits): Promise<string[]> {
+  private async popRetryTopicsAt(addresses: readonly string[], group: string, limits: AdminCallLimits): Promise<string[]> {
     const { call, topics } = this;
     const name = call.nameInCluster(group);
-    const rows = await this.rowsAt(address, { consumerGroup: group }, limits);
+    const rows = await this.rowsIn(addresses, { consumerGroup: group }, limits);
     const own: string[] = [];
     for (const topic of new Set(rows.map(({ queue }) => call.nameInCluster(queue.topic)))) {
       if (topicOfPopRetry(name, topic) === undefined) continue;
-      if ((await topics.groupsAt(topic, address, limits)).every((user) => call.nameInCluster(user) === name)) own.push(topic);
+      const users = await Promise.all(addresses.map((address) => topics.groupsAt(topic, address, limits)));
+      if (users.flat().every((user) => call.nameInCluster(user) === name)) own.push(topic);
     }
     return own;
   }
