@@ -69,7 +69,7 @@ export interface GroupDetail extends PartialResult {
   readonly contradictions: readonly string[];
   /** `CLUSTERING` or `BROADCASTING`, while the group is online. */
   readonly messageModel?: string;
-  /** Whether a connected member consumes in order. Such a group takes dead letters only through their topic. */
+  /** Whether a connected member consumes in order. */
   readonly isOrderly: boolean;
   readonly settings?: { readonly consumeEnable: boolean; readonly retryMaxTimes: number };
 }

@@ -129,6 +129,7 @@ export const inputs = {
   'GET dead-letters.csv': letterFilter.extend({ ...letterState, ...csvFormat }),
   'GET dead-letters/reasons': group.extend(letterState),
   'GET dead-letters/pending': letterFilter,
+  'GET resend/target': letterFilter.pick({ group: true }),
   /** With `counted`, the response of `GET dead-letters/pending` for the same filter, only those letters are dismissed. */
   'POST dead-letters/dismiss': letterSelection.extend({
     counted: z.strictObject({ count: integer(0), ends: z.array(place.omit({ topic: true })).max(10_000) }).optional(),

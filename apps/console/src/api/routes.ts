@@ -61,6 +61,8 @@ interface Outputs {
   'GET dead-letters.csv': string;
   'GET dead-letters/reasons': ReasonList;
   /** `ends` has the place after the last counted letter of each queue. */
+  /** `group`, unless the group consumes in order and cannot take its letters back alone. */
+  'GET resend/target': { readonly to: 'group' | 'topic' };
   'GET dead-letters/pending': PartialResult & { readonly count: number; readonly ends: Omit<MessagePlace, 'topic'>[] };
   'POST dead-letters/dismiss': { readonly changed: number };
   'POST dead-letters/restore': { readonly changed: number };

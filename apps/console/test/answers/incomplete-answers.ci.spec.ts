@@ -9,7 +9,7 @@ import { AnswerBed, group, HOUR_MS, support, topic } from './answer-bed.js';
 
 /**
  * - `whole`: the answer has no notice, and at least as many values as without the obstacle.
- * - `notice`: its `problems` name the obstacle.
+ * - `notice`: its `problems`, or the `uncounted` kinds of a deletion, name the obstacle.
  * - `assumed`: they say which value is uncertain instead.
  * - `error`: there is no answer, and the error names the obstacle.
  * - `more`: it ends with the cursor of a further page.
@@ -67,13 +67,13 @@ const table: readonly Row[] = [
   ['GET settings?address=<address>', 'whole', 'whole', 'whole'],
   ['GET topics', 'whole', 'whole', 'whole'],
   ['GET topic?topic=orders', 'notice', 'whole', 'notice'],
-  ['GET topic/pending?topic=orders', 'error', 'whole', 'error'],
+  ['GET topic/pending?topic=orders', 'notice', 'whole', 'error'],
   ['GET topic/producers?topic=orders', 'whole', 'whole', 'notice'],
   ['GET groups', 'assumed', 'whole', 'notice'],
   ['GET group?group=billing', 'notice', 'whole', 'notice'],
   ['GET group/idle-subscriptions?group=billing', 'notice', 'whole', 'notice'],
   ['GET group/lag?group=billing', 'whole', 'whole', 'whole'],
-  ['GET group/pending?group=billing', 'error', 'whole', 'error'],
+  ['GET group/pending?group=billing', 'notice', 'whole', 'error'],
   ['GET group/reset?group=billing&topic=orders&to=first', 'error', 'whole', 'error'],
   ['GET messages?topic=orders', 'notice', 'more', 'notice'],
   ['GET messages?topic=orders&key=order-7', 'notice', 'more', 'notice'],
@@ -89,6 +89,7 @@ const table: readonly Row[] = [
   ['GET dead-letters.csv?group=billing', 'error', 'whole', 'error'],
   ['GET dead-letters/pending?group=billing', 'error', 'whole', 'error'],
   ['GET dead-letters/reasons?group=billing', 'notice', 'notice', 'notice'],
+  ['GET resend/target?group=billing', 'error', 'whole', 'error'],
   ['GET resends', 'whole', 'whole', 'whole'],
   ['GET delayed', 'notice', 'notice', 'notice'],
   ['GET transactions', 'notice', 'whole', 'notice'],
@@ -159,6 +160,7 @@ async function outcomeOf(call: string, code: string, cause: RegExp): Promise<unk
   const { output, problems, error } = await answerTo(call);
   if (error !== undefined) return cause.test(error) ? 'error' : error;
   if (problems.some((problem) => problem.code === code)) return 'notice';
+  if ((output as { uncounted?: unknown[] }).uncounted?.[0] !== undefined) return 'notice';
   if (problems.length > 0) return problems.every((problem) => problem.code === 'assumed') ? 'assumed' : problems;
   if ((output as { next?: string }).next !== undefined) return 'more';
   return sizeOf(output) >= (sizes.get(call) ?? Infinity) ? 'whole' : output;

@@ -2,6 +2,7 @@
 import { storePaths } from '../store/index.js';
 import { isMaster } from './config/broker-config.js';
 import type { Parts } from './parts.js';
+import { largest } from './retention/expired-backlogs.js';
 import { asideCount } from './stats/aside-count.js';
 import { certificateEndMs } from './stats/certificate-end.js';
 import { brokerMetrics, type Metric } from './stats/metrics.js';
@@ -27,6 +28,7 @@ export async function runtimeInfoOf(parts: Parts): Promise<Map<string, string>> 
     expiredBacklogs: parts.waiting.expired.list(),
     unsubscribedTopics: parts.waiting.expired.unsubscribed(true),
     largeHolders: parts.waiting.pending.large,
+    convertedBacklogs: largest(parts.waiting.pending.converted.all),
     undecidedTransactions: parts.transactions.undecided,
     refusal: standingRefusal(parts),
     diskProblems: parts.store.diskProblems,

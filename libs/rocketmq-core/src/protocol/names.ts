@@ -164,6 +164,12 @@ export const RESETS_ALL_MEMBERS = 'resetsAllMembers';
 export const ROUTES_RESENT_LETTERS = 'routesResentLetters';
 
 /**
+ * Says that a group which consumes in order can take its dead letters back through its retry topic. A broker adds this field to the same answer,
+ * and a member of such a group adds this property to its running info.
+ */
+export const ORDERS_RESENT_LETTERS = 'ordersResentLetters';
+
+/**
  * An extra field of QUERY_TOPIC_CONSUME_BY_WHO, which Apache ignores. If the request has it, so does the answer: the topics that the broker
  * would delete together with this one, separated by commas.
  */

@@ -26,6 +26,7 @@ import {
   set,
   start,
   subscriptions,
+  withBody,
 } from './waiting-bed.js';
 
 afterEach(() => set.close());
@@ -77,6 +78,28 @@ describe('the backlog of a stopped group', () => {
       await consumer.shutdown();
     },
   );
+
+  it('is listed while its letters are pending, also after a promotion, and reaches an orderly group in order', async () => {
+    await start();
+    const slave = await set.addSlave(master);
+    await failOrders(['failed']);
+    await sendOrders(range(3, 1));
+    const end = await fill();
+    await hasCopiedOffset(slave);
+    set.files.usedShare = JUST_NEARLY_FULL;
+    for (const member of [master, slave]) await deletesBefore(end, member);
+    set.files.usedShare = 0;
+    const lists = (expected: unknown[]) => expireUntil(master, async () => expect(await backlogs('convertedBacklogs')).toEqual(expected));
+    await lists([backlog]);
+    await promote(slave);
+    await lists([backlog]);
+    const bodies: string[] = [];
+    await listen('billing', 'orders', { orderly: true, onMessage: ({ body }) => void bodies.push(body.toString()) });
+    await settled(() => client.deadLetters().dismiss('billing', withBody('failed')));
+    await settled(() => client.deadLetters().redrive('billing'));
+    await settled(() => expect(bodies).toEqual(range(3, 1)));
+    await lists([]);
+  });
 
   it.each([
     ['tag', 'rare'],

@@ -73,7 +73,7 @@ export const deletesBefore = (offset: number, member = master) =>
 export const expireAll = async () => deletesBefore(await fill());
 
 export async function backlogs(
-  key: 'keptBacklogs' | 'expiredBacklogs' | 'unsubscribedTopics' | 'largeHolders',
+  key: 'keptBacklogs' | 'expiredBacklogs' | 'unsubscribedTopics' | 'largeHolders' | 'convertedBacklogs',
   member = master,
 ): Promise<unknown> {
   return JSON.parse((await client.admin().cluster.runtimeInfo(member.broker.address)).get(key) ?? '[]');

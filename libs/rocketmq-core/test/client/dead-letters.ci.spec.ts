@@ -218,12 +218,32 @@ describe('dead letters', () => {
     expect(await another.deadLetters().redrive('G', { from: 'first', dryRun: true })).toMatchObject({ redriven: 2 });
   });
 
-  it('refuses the retry topic of a group that consumes in order: its topic is the way', async () => {
-    const inOrder = await consume('G', { orderly: true });
+  it.each([{ orderBy: 'queue' }, { orderBy: 'key' }, { loadBalancing: 'message' }] as const)(
+    'resends to an orderly group with %j alone, in the order of its letters',
+    async (options) => {
+      await client.admin().groups.createOrUpdate({ groupName: 'G', retryQueueNums: 4 });
+      const others = new Inbox<ReceivedMessage>();
+      await consume('other', { onMessage: (message) => void others.add(message) });
+      await consume('G', { orderly: true, ...options });
+      await die(40);
+      expect(await client.deadLetters().redrive('G')).toMatchObject({ redriven: 40, ended: 'all' });
+      expect((await inbox.until(40)).map(({ body }) => body.toString())).toEqual(numbered(40));
+      await producer.send({ topic: 'T', body: 'last' }, { shardingKey: 'one' });
+      expect((await others.until(41)).map(({ body }) => body.toString()).toSorted()).toEqual([...numbered(40), 'last'].toSorted());
+      expect(await client.deadLetters().list(['G'])).toMatchObject([{ messages: 40, pending: 0 }]);
+    },
+  );
+
+  it('refuses the retry topic of an orderly group that does not read it: its topic is the way', async () => {
+    const inOrder = await consume('G', {
+      orderly: true,
+      allocateMessageQueueStrategy: ({ queues }) => queues.filter(({ topic }) => topic === 'T'),
+    });
     await die(2);
     const letters = client.deadLetters();
     expect((await letters.peek('G')).letters.map(({ reason }) => reason)).toEqual(['no t today A', 'no t today B']);
     await expect(letters.redrive('G')).rejects.toMatchObject({ field: 'to' });
+    expect(await letters.list(['G'])).toMatchObject([{ pending: 2 }]);
     expect(await letters.redrive('G', { to: 'topic' })).toMatchObject({ redriven: 2, ended: 'all' });
     expect((await inbox.until(2)).map(({ body }) => body.toString())).toEqual(['m0', 'm1']);
     await inOrder.shutdown();

@@ -25,8 +25,44 @@ const pendingOf = ({ group, count }: Backlog) =>
     ? { what: `${count} abandoned ${count === 1 ? 'transaction' : 'transactions'}`, remedy: 'resume their checks' }
     : { what: `${count} pending dead ${count === 1 ? 'letter' : 'letters'}`, remedy: 'resend or dismiss them' };
 
-async function problemsAt({ admin }: Session, { brokerName, address }: BrokerNode): Promise<ApplicationProblem[]> {
-  const info = await admin.cluster.runtimeInfo(address);
+const GAP = 'continues behind a gap, so it handles these messages after later ones';
+
+/** What the letters mean for the group as it runs now, and the command that returns them. */
+async function resendAdvice(session: Session, group: string): Promise<string> {
+  const resend = `rocketmq dlq resend ${group}`;
+  const { items: members } = await session.admin.members.ofGroup(group);
+  const reports = members.flatMap(({ report }) => report ?? []);
+  const alone = `run "${resend}", which sends its pending letters to this group alone`;
+  const gap = `The group consumes in order and ${GAP}`;
+  const toTopic = `"${resend} --to topic --allowAged" sends them to all groups of their topic`;
+  if (reports.length === 0 && (await isOrderedBySetting(session, group)))
+    return `${gap}. Start its consumers, and ${alone}. That is refused for gRPC and simple consumers, for which ${toTopic}`;
+  if (reports.length === 0) return `If the group consumes in order, it ${GAP}. Start its consumers, and ${alone}`;
+  if (!reports.some(({ isOrderly }) => isOrderly)) return `To deliver them, ${alone}`;
+  await session.client.start();
+  const letters = session.client.deadLetters();
+  // The resend itself reports a broker that fails.
+  if (!(await letters.needsTopic(group).catch(() => false))) return `${gap}. To deliver them, ${alone}, in their order`;
+  return `${gap}. It cannot take them back alone at present, but ${toTopic}`;
+}
+
+async function isOrderedBySetting({ admin }: Session, group: string): Promise<boolean> {
+  const { items } = await admin.catalog.groups();
+  return items.some((one) => one.group === group && one.brokers.some(({ config }) => config.consumeMessageOrderly));
+}
+
+async function convertedBacklogs(session: Session, brokerName: string, listed = '[]'): Promise<ApplicationProblem[]> {
+  const problems: ApplicationProblem[] = [];
+  for (const [group, backlogs] of Map.groupBy(JSON.parse(listed) as Backlog[], (backlog) => backlog.group)) {
+    const messages = backlogs.map(({ count, topic }) => `${count} ${count === 1 ? 'message' : 'messages'} of the topic ${topic}`);
+    const cause = `the disk of ${brokerName} was nearly full, so retention has made dead letters of ${messages.join(' and ')} that the group had not consumed`;
+    problems.push({ kind: 'converted-backlog', group, text: `${cause}. ${await resendAdvice(session, group)}` });
+  }
+  return problems;
+}
+
+async function problemsAt(session: Session, { brokerName, address }: BrokerNode): Promise<ApplicationProblem[]> {
+  const info = await session.admin.cluster.runtimeInfo(address);
   const problemsIn = (key: string, describe: (backlog: Backlog) => readonly [kind: string, text: string]) =>
     (JSON.parse(info.get(key) ?? '[]') as Backlog[]).map((backlog) => {
       const [kind, text] = describe(backlog);
@@ -42,6 +78,7 @@ async function problemsAt({ admin }: Session, { brokerName, address }: BrokerNod
         `${cause}: start its consumers before the disk usage reaches diskSpaceCleanForciblyRatio, ${orGiveUp(backlog)}`,
       ];
     }),
+    ...(await convertedBacklogs(session, brokerName, info.get('convertedBacklogs'))),
     ...problemsIn('largeHolders', (holder) => {
       const { what, remedy } = pendingOf(holder);
       const size = `${Math.ceil(holder.size / 2 ** 20)} MiB`;
@@ -71,7 +108,7 @@ async function problemsAt({ admin }: Session, { brokerName, address }: BrokerNod
   ];
 }
 
-/** One problem for each group, topic and broker with messages that have expired while they were waiting, whether they are kept or deleted. */
+/** One problem for each group, topic and broker with messages that have expired while they were waiting, whether they are kept, dead letters or deleted. */
 export async function expiredBacklogs(session: Session, group: string | undefined): Promise<ApplicationProblem[]> {
   const masters = (await session.admin.cluster.brokers()).filter(({ role }) => role === 'master');
   const read = (node: BrokerNode) =>

@@ -71,6 +71,8 @@ export const deadLetterHandlers = {
     return { count, ends: [...ends], problems: [] };
   },
 
+  'GET resend/target': async ({ group }, { client }) => ({ to: (await client.deadLetters().needsTopic(group)) ? 'topic' : 'group' }),
+
   async 'POST dead-letters/dismiss'({ group, counted, ...filter }, { client }) {
     const [letters, selection] = [client.deadLetters(), selectionOf(filter)];
     return { changed: await (counted ? letters.dismissCounted(group, selection, counted) : letters.dismiss(group, selection)) };

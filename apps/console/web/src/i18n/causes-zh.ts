@@ -64,7 +64,10 @@ const sentences: readonly (readonly [english: RegExp, chinese: string])[] = [
   [/^(?:topic|group) (\S+) was not found/, '运行中的 Broker 上都没有 $1。请检查名称，或启动已停止的 Broker。'],
   [/^(?:topic|group) (\S+) was not deleted/, '$1 可能还有待处理的消息，因此没有删除。请等待消息消费完毕并处理死信，或选择强制删除。'],
   [/^group (\S+) has been deleted/, '消费者组 $1 已被删除，没有人会收到它的死信。请重新创建该组，或把死信重发到原主题，或忽略它们。'],
-  [/^group (\S+) consumes in order/, '消费者组 $1 按顺序消费。请把死信重发到原主题。'],
+  [
+    /^group (\S+) consumes in order/,
+    '消费者组 $1 按顺序消费，而它的 Broker 或消费者目前无法只为本组接收死信。请稍后再试，或把死信重发到原主题。',
+  ],
   [/which is more than a day ago/, '下一条死信发送已超过一天，其他消费者组可能会再次处理它。如仍要重发，请在对话框中明确允许。'],
   [/already being redriven/, '另一个操作正在处理这些死信，请在它结束后重试。如果它已被中断，它的锁会在一分钟内过期。'],
   [/restored since they were counted/, '统计之后有死信被恢复，因此没有忽略任何死信。请重试。'],

@@ -375,7 +375,7 @@ export const en = {
     states: { running: 'Running', done: 'Done', stopped: 'Stopped', failed: 'Failed' },
     again: 'Resend again',
     againHint: 'These dead letters have already been resent, so they may be processed twice.',
-    orderly: 'This group consumes in order, so the messages can only be resent through their original topic.',
+    orderly: 'This group consumes in order, and its brokers or consumers cannot take the messages back for this group alone.',
   },
   waiting: {
     allTopics: 'All topics',

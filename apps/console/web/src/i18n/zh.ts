@@ -366,7 +366,7 @@ export const zh: typeof en = {
     states: { running: '进行中', done: '已完成', stopped: '已停止', failed: '失败' },
     again: '再次重发',
     againHint: '这些死信已重发过，可能被重复处理。',
-    orderly: '此消费者组按顺序消费，只能通过原主题接收这些消息。',
+    orderly: '此消费者组按顺序消费，而它的 Broker 或消费者不支持只向本组重发这些消息。',
   },
   waiting: {
     allTopics: '全部主题',

@@ -23,15 +23,15 @@ export function StateBadge({ state, stateAt }: LetterStatus) {
 }
 
 /** `group`, unless that would be refused. */
-export const useResendTarget = (group: string) => (useApi('GET group', { group }, polling.never).data?.isOrderly ? 'topic' : 'group');
+export const useResendTarget = (group: string) => useApi('GET resend/target', { group }, polling.never).data?.to ?? 'group';
 
 export function TargetField({ group }: { group: string }) {
   const { to, targets, orderly, allowAged } = useI18n().t.resend;
-  const isOrderly = useResendTarget(group) === 'topic';
+  const needsTopic = useResendTarget(group) === 'topic';
   const reachesTopic = Form.useWatch<string | undefined>('to') === 'topic';
   return (
     <>
-      {isOrderly ? (
+      {needsTopic ? (
         <ChoiceField name="to" label={to} choices={{ topic: targets.topic }} hint={orderly} />
       ) : (
         <ChoiceField name="to" label={to} choices={targets} />

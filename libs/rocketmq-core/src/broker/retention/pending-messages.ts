@@ -6,6 +6,7 @@ import type { OffsetTable } from '../offsets/offset-table.js';
 import { type MessageHolder, OwedScan, stayMaxMs } from '../readers/owed-scan.js';
 import type { QueueReader } from '../readers/queue-reader.js';
 import { abandonedTransactions } from './abandoned-transactions.js';
+import { ConvertedBacklogs } from './converted-backlogs.js';
 import type { Loss } from './expired-backlogs.js';
 import type { LetterGate } from './letter-gate.js';
 import { type LetterParts, PendingLetters } from './pending-letters.js';
@@ -51,6 +52,7 @@ const keyOf = ({ topic, queueId }: Pick<Expiring, 'topic' | 'queueId'>): string 
  * stay in their files, which go when the disk is nearly full.
  */
 export class PendingMessages implements MessageHolder {
+  readonly converted: ConvertedBacklogs;
   /** By queue: the size of its last copies. */
   private readonly copiedSizes = new Map<string, number>();
   private readonly failures = new Map<string, { readonly pauseMs: number; readonly untilMs: number }>();
@@ -62,6 +64,7 @@ export class PendingMessages implements MessageHolder {
 
   constructor(private readonly options: PendingMessagesOptions) {
     this.sizes = new PendingSizes(options);
+    this.converted = new ConvertedBacklogs(options.store);
   }
 
   /** As of the last `review`. */
@@ -80,6 +83,8 @@ export class PendingMessages implements MessageHolder {
       const text = `pending ${what} take much of the disk, and the oldest ones will be deleted before a send is refused: ${remedy}`;
       this.options.logger.log('warn', text, { topic, count, size });
     }
+    const scan = new OwedScan(this.options.reader, Infinity, log.signal);
+    await this.converted.review(holders, scan, (stored) => this.statesOf(stored, scan));
   }
 
   /** The messages that are still pending in a part of the log that is about to be deleted. */

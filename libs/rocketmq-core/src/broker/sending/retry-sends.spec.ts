@@ -77,6 +77,7 @@ describe('a send to a retry topic', () => {
     ['NODE_JS', { reconsumeTimes: 1, maxReconsumeTimes: 1 }, false],
     ['NODE_JS', { reconsumeTimes: 1, maxReconsumeTimes: 0 }, true],
     ['NODE_JS', { reconsumeTimes: 0 }, true],
+    ['NODE_JS', { reconsumeTimes: 0, properties: 'redrivenFrom\u0001%DLQ%G@a:0:0\u0002' }, false],
     ['JAVA', { reconsumeTimes: 1, maxReconsumeTimes: 1 }, true],
   ])('of a %s client with %j, while the group has locks, is a dead letter: %s', (language, more, expected) => {
     expect(setUp({ locked: true }).sends.deadLetterOf(header(more), 479, language) !== undefined).toBe(expected);

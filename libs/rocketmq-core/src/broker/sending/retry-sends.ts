@@ -2,6 +2,7 @@ import { RequestRejected } from '../../base/index.js';
 import {
   parseProperties,
   printProperties,
+  REDRIVEN_FROM,
   ResponseCode,
   RETRY_PREFIX,
   VersionGate,
@@ -56,13 +57,14 @@ export class RetrySends {
    * SendMessageProcessor.handleRetryAndDLQ.
    *
    * That guess is wrong for an unordered member beside ordered ones. Our consumers ask for a dead letter explicitly, so their retries stay retries.
+   * So does a resent dead letter, which has not failed since.
    */
   deadLetterOf(header: SendHeader, version: number, language?: string): (RedeliveryQueue & { readonly propertyText: string }) | undefined {
     const { locks, redeliveryTopics, onDeadLetter, monotonic } = this.options;
     const group = this.groupOf(header.topic ?? '');
     const { reconsumeTimes = 0, maxReconsumeTimes } = header;
     const isExhausted = reconsumeTimes > retryLimit(group, { version, maxReconsumeTimes });
-    const isOurRetry = language === 'NODE_JS' && reconsumeTimes > 0;
+    const isOurRetry = language === 'NODE_JS' && (reconsumeTimes > 0 || parseProperties(header.properties ?? '').has(REDRIVEN_FROM));
     if (!isExhausted && (isOurRetry || !locks.hasLocks(group.groupName, monotonic()))) return undefined;
     onDeadLetter(group.groupName, header.topic ?? '');
     const properties = deadLetterProperties(parseProperties(header.properties ?? ''));

@@ -14,6 +14,7 @@ export interface RuntimeInfoSource {
   readonly expiredBacklogs: readonly object[];
   readonly unsubscribedTopics: readonly object[];
   readonly largeHolders: readonly object[];
+  readonly convertedBacklogs: readonly object[];
   readonly undecidedTransactions: readonly object[];
   readonly figures: StoreFigures;
   /** When the oldest message was stored, ms since the epoch; -1 without any. */
@@ -27,7 +28,7 @@ export interface RuntimeInfoSource {
   readonly clockSkewMs: number;
   readonly suspicion: Pick<StoreSuspicion, 'reason' | 'damage'>;
   /** By the key under which each one is listed. */
-  readonly diskProblems?: Readonly<Record<string, string | undefined>>;
+  readonly diskProblems: Readonly<Record<string, string | undefined>>;
   /** Why the broker accepts no messages, with the remedy. */
   readonly refusal?: string | undefined;
   /** Why a promoted slave is not the master yet. */
@@ -150,11 +151,12 @@ export function runtimeInfo(source: RuntimeInfoSource): Map<string, string> {
     ['machineTimestamp', String(source.nowMs + source.clockSkewMs)],
     ...(source.refusal === undefined ? [] : [['messageRefusal', source.refusal] as const]),
     ...(source.waitingForName === undefined ? [] : [['waitingForName', source.waitingForName] as const]),
-    ...Object.entries(source.diskProblems ?? {}).flatMap(([key, text]) => (text === undefined ? [] : [[key, text] as const])),
+    ...Object.entries(source.diskProblems).flatMap(([key, text]) => (text === undefined ? [] : [[key, text] as const])),
     ...listRow('keptBacklogs', source.keptBacklogs),
     ...listRow('expiredBacklogs', source.expiredBacklogs),
     ...listRow('unsubscribedTopics', source.unsubscribedTopics),
     ...listRow('largeHolders', source.largeHolders),
+    ...listRow('convertedBacklogs', source.convertedBacklogs),
     ...listRow('undecidedTransactions', source.undecidedTransactions),
   ]);
 }

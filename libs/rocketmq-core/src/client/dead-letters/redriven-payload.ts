@@ -69,7 +69,7 @@ export async function redrivenMessage(
       maxReconsumeTimes: retry === undefined ? undefined : RECONSUME_TIMES,
     },
     target: retry?.target ?? orderedTarget(message),
-    orderKey: shardingKeyOf(message.properties) ?? message.properties.get(DEAD_LETTER_ORIGIN_QUEUE),
+    orderKey: retry?.orderKey ?? shardingKeyOf(message.properties) ?? message.properties.get(DEAD_LETTER_ORIGIN_QUEUE),
   };
 }
 

@@ -1,10 +1,12 @@
 import {
   type ConsumerConnection,
+  DefaultReason,
   dlqTopic,
   GetTopicStatsInfo,
   type MessageExt,
   popRetryTopic,
   PropertyName,
+  RETRY_REASON,
   retryTopic,
   ROUTES_RESENT_LETTERS,
   topicOfPopRetry,
@@ -20,6 +22,8 @@ export interface RetryPlace {
   readonly target: Target;
   /** For a group that pops: its name in the cluster. */
   readonly owner?: string;
+  /** Replaces the letter's own key in deciding which letters are sent one after the other. */
+  readonly orderKey?: string;
 }
 
 /** @param failedTopic the topic from which the group received the message */
@@ -54,7 +58,9 @@ export async function retryRouteAt(parts: RouteParts, group: string, { brokerNam
     const namesPopRetry = topicOfPopRetry(group, properties.get(PropertyName.RETRY_TOPIC) ?? '') !== undefined;
     const wasPopped = properties.get(PropertyName.ORIGIN_GROUP) === owner || namesPopRetry;
     const pops = online === undefined ? wasPopped : online.consumeType === 'CONSUME_POP';
-    if (!pops) return placeAt(brokerName, ordinary);
+    // A stopped group may consume in order, and a backlog that has become letters does not say from which queues it came.
+    const keepsOrder = online === undefined && properties.get(RETRY_REASON) === DefaultReason.DISK_FULL;
+    if (!pops) return { ...placeAt(brokerName, ordinary), ...(keepsOrder && { orderKey: group }) };
     const popped = brokers.get(failedTopic) ?? (await brokerWith(parts, failedTopic, brokerName));
     brokers.set(failedTopic, popped);
     // Apache refuses a send to a name of version 2, and reads version 1 with either setting.
@@ -64,7 +70,7 @@ export async function retryRouteAt(parts: RouteParts, group: string, { brokerNam
 }
 
 /** Names the queue, because a retry topic may not have a route yet. */
-const placeAt = (brokerName: string, topic: string): RetryPlace => ({ topic, target: () => ({ topic, brokerName, queueId: 0 }) });
+export const placeAt = (brokerName: string, topic: string): RetryPlace => ({ topic, target: () => ({ topic, brokerName, queueId: 0 }) });
 
 /** A group pops retries only at the brokers of their topic, and the removal of a broker can move a dead letter to any other one. */
 async function brokerWith({ call, refresh }: RouteParts, topic: string, preferred: string): Promise<string> {

@@ -6,6 +6,7 @@ import {
   FORWARD_POLLING,
   type MessageQueue,
   NO_REPLIES_PROPERTY,
+  ORDERS_RESENT_LETTERS,
   type ProcessQueueInfo,
 } from '../../../protocol/index.js';
 import type { PushConsumerSettings } from '../../config/consumer-options.js';
@@ -39,6 +40,7 @@ export const consumeTypeOf = ({ loadBalancing }: PushConsumerSettings): ConsumeT
 export function runningInfo(sources: RunningInfoSources): ConsumerRunningInfo {
   const { settings, subscribed, queues, leasedQueues, timesOf, statusOf, lastFailure, noReplies = [] } = sources;
   const properties = new Map([...propertiesOf(settings), ...identityOf(sources), ...(lastFailure ? failureProperties(lastFailure) : [])]);
+  if (settings.orderly) properties.set(ORDERS_RESENT_LETTERS, 'true');
   if (noReplies.length > 0) properties.set(NO_REPLIES_PROPERTY, noReplies.join('\n'));
   return {
     // Node has one thread, so a stack trace shows nothing. The queue table says which calls run.
