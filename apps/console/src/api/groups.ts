@@ -10,6 +10,8 @@ export interface GroupRow {
   readonly isStanding?: true;
   /** The topics in which the group has offsets, without its retry topics. */
   readonly topics: readonly string[];
+  /** The topics that the running group no longer reads, but whose messages are kept for it. They are not part of `lag`. */
+  readonly dropped?: readonly { readonly topic: string; readonly lag: number }[];
   /** The number of connected consumers. It is missing while it is not known. */
   readonly members?: number;
 }
@@ -55,6 +57,8 @@ interface GroupMember extends ClientRow {
 
 export interface GroupDetail extends PartialResult {
   readonly group: string;
+  /** Set for a group of the brokers or the tools. */
+  readonly isSystem?: true;
   readonly lag: number;
   readonly inFlight: number;
   /** The part of the lag that is in retry topics. */

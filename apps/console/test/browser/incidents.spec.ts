@@ -56,6 +56,55 @@ describe('the console in an incident', () => {
     expect((await traffic.admin.subscriptions.list({ group: 'claims' })).items).toEqual([]);
   });
 
+  it('shows a dropped topic in the list of groups, and keeps the refusal of its removal on a phone after its consumer has returned', async () => {
+    for (const topic of ['quotes', 'offers']) await traffic.createTopic(topic);
+    await (await traffic.consume('sales', { quotes: '*' })).shutdown();
+    await traffic.send('quotes', numbered('quote', 8));
+    const withoutQuotes = await traffic.consume('sales', { offers: '*' });
+    await open(1280, 800);
+    await viewer.open('groups');
+    await viewer.rows('Groups', /sales.*8 in dropped topic quotes/).waitFor();
+    await viewer.screenshot('dropped-subscription');
+    await viewer.page.setViewportSize({ width: 390, height: 760 });
+    await viewer.open('groups?group=sales');
+    const button = await viewer.page.getByRole('button', { name: 'Unsubscribe' }).boundingBox();
+    expect(button!.x + button!.width).toBeLessThan(390);
+    await viewer.click('Unsubscribe');
+    await withoutQuotes.shutdown();
+    const returned = await traffic.consume('sales', { quotes: '*' });
+    await viewer.page.waitForResponse(
+      async (response) => response.url().includes('idle-subscriptions') && !(await response.text()).includes('quotes'),
+    );
+    await viewer.dialog.locator('[type=submit]').click();
+    await viewer.dialog.filter({ hasText: 'stop it first' }).waitFor();
+    await returned.shutdown();
+  });
+
+  it('counts again when a deletion is refused, shows what would survive, and names an internal group', async () => {
+    await traffic.createTopic('coupons');
+    await traffic.send('coupons', ['expired']);
+    const consumer = await traffic.consume('discounts', { coupons: '*' }, () => ({ deadLetter: true }));
+    await traffic.hasDeadLetters('discounts', 1);
+    await consumer.shutdown();
+    await open(1280, 900);
+    await viewer.open('topics?topic=coupons');
+    await viewer.click('Delete');
+    await viewer.sees('Pending dead letters (discounts): 1');
+    const force = viewer.dialog.getByRole('checkbox');
+    expect(await force.count()).toBe(0);
+    await traffic.send('coupons', numbered('coupon', 5));
+    await viewer.fill({ 'Type the name to confirm': 'coupons' }, viewer.dialog);
+    await viewer.dialog.locator('[type=submit]').click();
+    await viewer.sees('Messages in coupons that discounts has not consumed: 5');
+    await force.waitFor();
+    await viewer.screenshot('refused-deletion');
+    await viewer.click('Cancel', viewer.dialog);
+    await viewer.open('groups?group=TOOLS_CONSUMER');
+    await viewer.page.getByRole('heading', { name: 'TOOLS_CONSUMER' }).waitFor();
+    await viewer.click('Delete');
+    await viewer.sees('This is an internal group');
+  });
+
   it('shows a blocking message once, with the limit of its listener and the whole member, at the width of a laptop', async () => {
     await traffic.createTopic('parcels');
     await traffic.send('parcels', numbered('parcel', 2));

@@ -153,7 +153,11 @@ describe('the console', () => {
     await viewer.choose('Pub');
     await isRefused({ Resource: 'orders' }, /not validthe resource orders is invalid/);
     await isRefused({ Resource: 'Group:billing' }, /not validthe policy for Group:billing has no effect/);
-    await cancel();
+    await viewer.submit({ Resource: 'Topic:orders' });
+    await viewer.click('Set permission', viewer.rows('Users', 'ann'));
+    await viewer.choose('Sub');
+    await viewer.submit({ Resource: 'Topic:orders' });
+    expect((await traffic.admin.acls.get('ann', broker.address))?.policies).toMatchObject([{ entries: [{ actions: ['Sub'] }] }]);
     await viewer.click('Edit', viewer.rows('Users', 'operator'));
     await viewer.choose('Disabled');
     await isRefused({}, /The cluster rejected the request.*operator is the last administrator/);

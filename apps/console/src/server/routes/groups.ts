@@ -1,13 +1,14 @@
 import type { GroupLag, GroupMembers, GroupProgress, MemberSubscription, MessageQueue } from 'rocketmq-core/client';
 import { dlqTopic, isRetryTopic, retryTopic, topicOfPopRetry } from 'rocketmq-core/internal/protocol';
 import { backlogOf } from 'rocketmq-core/internal/client';
-import type { GroupDetail, GroupList, GroupQueue, ParsedInput, Problem } from '../../api/index.js';
+import type { GroupDetail, GroupList, GroupQueue, ParsedInput, PendingList, Problem } from '../../api/index.js';
 import { ApiError, complete, problemsOf } from '../api-error.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { ttlBySize } from '../cluster/read-cache.js';
 import { groupConfigs, memberCounts } from './group-survey.js';
 import type { Handlers } from './handlers.js';
 import { merged, reportedBy } from './reported-problems.js';
+import { droppedSubscriptions } from './subscriptions.js';
 import { allMasters, requireTopic } from './topics.js';
 
 const TTL_MS_PER_MEMBER = 500;
@@ -40,7 +41,7 @@ const isNamedAfterPopRetry = ({ group, topics }: GroupLag, committedTopics: Read
   topics.length === 0 && committedTopics.has(retryTopic(group));
 
 async function listGroups(view: ClusterView): Promise<GroupList> {
-  const [configs, lags] = await Promise.all([groupConfigs(view), view.lags.current()]);
+  const [configs, lags, dropped] = await Promise.all([groupConfigs(view), view.lags.current(), droppedSubscriptions(view)]);
   const lagsByGroup = new Map(lags.items.map((row) => [row.group, row]));
   const committedTopics = new Set(lags.items.flatMap(({ topics }) => topics.map(({ topic }) => topic)));
   const rows = configs.items.map(({ group, isSystem }) => {
@@ -52,6 +53,7 @@ async function listGroups(view: ClusterView): Promise<GroupList> {
       lag: found.lag,
       ...(found.lag > 0 && found.perSecond === 0 && { isStanding: true as const }),
       topics,
+      ...(dropped.has(group) && { dropped: dropped.get(group) }),
     };
   });
   rows.sort((a, b) => b.lag - a.lag);
@@ -90,13 +92,15 @@ async function describeGroup(view: ClusterView, group: string): Promise<GroupDet
       ({ items }) => ttlBySize(items.length, TTL_MS_PER_MEMBER),
     ),
   ]);
-  const config = configs.items.find((one) => one.group === group)?.brokers[0]?.config;
+  const summary = configs.items.find((one) => one.group === group);
+  const config = summary?.brokers[0]?.config;
   const queues = queueRows(group, progress.items, members);
   // A user may read this group without the permission to list all groups.
   const problems = problemsOf(progress, members);
   if (config === undefined && [queues, members.items, problems, configs.failures].every(({ length }) => length === 0)) throw noGroup(group);
   return {
     group,
+    ...(summary?.isSystem === true && { isSystem: true }),
     lag: queues.reduce((sum, { lag }) => sum + lag, 0),
     inFlight: queues.reduce((sum, { inFlight }) => sum + inFlight, 0),
     retries: queues.reduce((sum, { topic, lag }) => sum + (isRetryTopic(topic) ? lag : 0), 0),
@@ -142,7 +146,7 @@ export const groupHandlers = {
     }, 'save the settings again');
   },
 
-  'GET group/pending': async ({ group }, view) => view.admin.groups.pending(group, await allMasters(view)),
+  'GET group/pending': async ({ group }, view): Promise<PendingList> => view.admin.groups.pending(group, await allMasters(view)),
 
   async 'DELETE group'({ group, force }, view) {
     const addresses = (await view.admin.cluster.scope()).masters.map(({ address }) => address);

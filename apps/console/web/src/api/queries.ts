@@ -13,9 +13,14 @@ export function createQueryClient(): QueryClient {
   const onSuccess: MutationCache['config']['onSuccess'] = (_data, _input, _result, { meta }) => {
     if (!meta?.changesNothing) void client.invalidateQueries();
   };
+  // A refused deletion has found messages that its dialog does not show yet.
+  const onRefusal = (error: Error) => {
+    onError(error);
+    for (const route of ['GET topic/pending', 'GET group/pending'] satisfies Route[]) void client.invalidateQueries({ queryKey: [route] });
+  };
   const client: QueryClient = new QueryClient({
     queryCache: new QueryCache({ onError }),
-    mutationCache: new MutationCache({ onError, onSuccess }),
+    mutationCache: new MutationCache({ onError: onRefusal, onSuccess }),
     // A console on localhost works while the browser reports no network.
     defaultOptions: { queries: { retry: false, networkMode: 'always' }, mutations: { networkMode: 'always' } },
   });

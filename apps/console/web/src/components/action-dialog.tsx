@@ -21,6 +21,7 @@ interface ActionProps<Values, Result = unknown> {
   readonly run: (values: Values) => Promise<Result>;
   /** Announced when `run` has succeeded, unless the function returns undefined. */
   readonly success?: string | ((result: Result) => string | undefined);
+  readonly onToggle?: (isOpen: boolean) => void;
   readonly children: ReactNode;
 }
 
@@ -80,8 +81,12 @@ export function ActionDialog<Values, Result = unknown>(props: ActionProps<Values
   const open = () => {
     setOpenings(openings + 1);
     setOpen(true);
+    props.onToggle?.(true);
   };
-  const close = () => setOpen(false);
+  const close = () => {
+    setOpen(false);
+    props.onToggle?.(false);
+  };
   return (
     <>
       <Button danger={props.danger} {...props.button} onClick={open}>

@@ -18,7 +18,7 @@ function Members({ members, lag, isMoving }: GroupRow & { isMoving: boolean }) {
 
 /** The properties of a table of groups, the greatest lag first. `failingFirst` has the same rows with the failing groups at the top. */
 export function useGroupsTable(groups: readonly GroupRow[]) {
-  const { t } = useI18n();
+  const { t, format } = useI18n();
   const shared = useColumns();
   const failures = useFailures();
   const rows = groups.toSorted((a, b) => b.lag - a.lag);
@@ -33,15 +33,32 @@ export function useGroupsTable(groups: readonly GroupRow[]) {
       {hasProblem(row) && <Badge tone="bad">{t.reported.badge}</Badge>}
     </>
   );
+  const dropped = (row: GroupRow) =>
+    row.dropped?.map(({ topic, lag }) => (
+      <Badge key={topic} tone="warning">
+        {t.idle.dropped(topic, format.number(lag))}
+      </Badge>
+    ));
+  const topics = (row: GroupRow) => (
+    <>
+      {dropped(row)} {row.topics.join(', ')}
+    </>
+  );
+  const badges = (row: GroupRow) => (
+    <>
+      {state(row)}
+      {dropped(row)}
+    </>
+  );
   const columns: Column<GroupRow>[] = [
     shared.group,
     shared.lag(groups),
     ...failures.columns,
     { title: t.groups.members, width: 190, value: (row) => row.members, render: state },
-    { title: t.pages.topics, value: (row) => row.topics.join(', ') },
+    { title: t.pages.topics, value: (row) => row.topics.join(', '), render: (row) => (row.dropped ? topics(row) : row.topics.join(', ')) },
   ];
   const isNarrow = useIsNarrow();
-  const card: Column<GroupRow> = { ...shared.group, height: cardHeight, render: (row) => failures.card(row.group, row.lag, state(row)) };
+  const card: Column<GroupRow> = { ...shared.group, height: cardHeight, render: (row) => failures.card(row.group, row.lag, badges(row)) };
   return {
     label: t.pages.groups,
     rows,

@@ -196,12 +196,7 @@ export const en = {
     brokerOffset: 'Broker offset',
     consumedUpTo: 'Consumed up to',
     subscriptions: 'Subscriptions',
-    idle: {
-      title: 'Topics without a consumer',
-      remove: 'Unsubscribe',
-      loss: (lag: string) =>
-        `The brokers will stop keeping this topic's messages for the group, and delete its offsets there. Unconsumed messages: ${lag}.`,
-    },
+    internal: 'This is an internal group, which the brokers or the tools use.',
     filter: 'Filter',
     notSubscribed: 'Not subscribed',
     consistent: 'Consistent',

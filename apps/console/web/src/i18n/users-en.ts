@@ -14,7 +14,7 @@ export const users = {
   policyLoss: (user: string, resource: string) => `The permission for ${user} on ${resource} will be removed.`,
   resource: 'Resource',
   resourceHint:
-    'For example Topic:orders, Group:billing-* or *. This replaces any existing permission for the same resource, except that a denial is added to an existing denial.',
+    'For example Topic:orders, Group:billing-* or *. This replaces an existing grant for the same resource. An existing denial keeps the operations that you do not choose, so remove it to lift them.',
   operations: 'Operations',
   decision: 'Decision',
   sourceIps: 'Source addresses',

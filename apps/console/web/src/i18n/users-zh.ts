@@ -13,7 +13,8 @@ export const users: typeof english = {
   setPolicy: '设置权限策略',
   policyLoss: (user, resource) => `${user} 对 ${resource} 的权限策略将被删除。`,
   resource: '资源',
-  resourceHint: '例如 Topic:orders、Group:billing-* 或 *。同一资源的已有权限策略会被替换，但新的拒绝策略会与已有的拒绝策略合并。',
+  resourceHint:
+    '例如 Topic:orders、Group:billing-* 或 *。同一资源的已有允许策略会被替换。已有的拒绝策略会保留未选中的操作，如需解除请先移除它。',
   operations: '操作类型',
   decision: '决策',
   sourceIps: '来源地址',

@@ -193,11 +193,7 @@ export const zh: typeof en = {
     brokerOffset: '最大位点',
     consumedUpTo: '已消费至',
     subscriptions: '订阅关系',
-    idle: {
-      title: '没有消费者的主题',
-      remove: '取消订阅',
-      loss: (lag) => `Broker 将不再为该组保留此主题的消息，并删除该组在此主题上的消费位点。尚未消费的消息：${lag} 条。`,
-    },
+    internal: '这是 Broker 或工具使用的内部消费者组。',
     filter: '过滤表达式',
     notSubscribed: '未订阅',
     consistent: '一致',

@@ -21,7 +21,7 @@ function merged(added: Entry, old: Entry): Entry {
   if (lifted.length === 0) return added.decision === old.decision ? { ...added, sourceIps: added.sourceIps ?? old.sourceIps } : added;
   const loss = `the new policy would remove ${old.decision} ${lifted.join()} on ${old.resource}, because a user has only one policy for each resource`;
   const all = added.decision === old.decision ? `list all actions (${[...lifted, ...(added.actions ?? [])].join()}), or ` : '';
-  throw new InvalidInput('actions', `${loss}: ${all}replace that policy with updateAcl`);
+  throw new InvalidInput('actions', `${loss}: ${all}remove that policy first, or replace it with updateAcl`);
 }
 
 function joinedDenial(added: Entry, old: Entry, lifted: readonly string[]): Entry {
@@ -31,7 +31,7 @@ function joinedDenial(added: Entry, old: Entry, lifted: readonly string[]): Entr
   const denial = `${old.actions?.join()} on ${old.resource} from ${old.sourceIps?.join() || 'all addresses'}`;
   throw new InvalidInput(
     'sourceIps',
-    `the new policy would lift the denial of ${denial}: include these actions and addresses, or replace that policy with updateAcl`,
+    `the new policy would lift the denial of ${denial}: include these actions and addresses, remove that policy first, or replace it with updateAcl`,
   );
 }
 

@@ -88,6 +88,7 @@ export function DeleteGroup(detail: GroupDetail) {
   };
   return (
     <DeleteDialog needs={{ action: 'deleteGroup', group }} name={group} loss={t.groups.loss(memberCount)} run={remove}>
+      {detail.isSystem && <Notice tone="warning" title={t.groups.internal} />}
       <PendingMessages group={group} />
     </DeleteDialog>
   );

@@ -1,7 +1,10 @@
+import { useState } from 'react';
 import { ActionDialog, rowButton } from '../../components/action-dialog.js';
 import { useColumns } from '../../components/columns.js';
 import { type Column, DataTable } from '../../components/data-table.js';
 import { Panel } from '../../components/layout.js';
+import { TopicLink } from '../../components/links.js';
+import { cardHeight, FailureCard, useIsNarrow } from '../../components/narrow.js';
 import { Notice } from '../../components/status.js';
 import { call } from '../../api/call.js';
 import { useApi } from '../../api/queries.js';
@@ -11,9 +14,13 @@ import { useI18n } from '../../i18n/index.js';
 export function IdleSubscriptions({ group }: { group: string }) {
   const { t, format } = useI18n();
   const shared = useColumns();
-  const rows = useApi('GET group/idle-subscriptions', { group }).data?.subscriptions ?? [];
+  const isNarrow = useIsNarrow();
+  const current = useApi('GET group/idle-subscriptions', { group }).data?.subscriptions ?? [];
+  // A dialog ends with its row, so the rows stay while one is open, even if a consumer has returned.
+  const [held, setHeld] = useState<typeof current>();
+  const rows = held?.map((row) => current.find(({ topic }) => topic === row.topic) ?? row) ?? current;
   if (rows.length === 0) return null;
-  const texts = t.groups.idle;
+  const texts = t.idle;
   const remove = ({ topic, lag }: (typeof rows)[number]) => (
     <ActionDialog
       needs={{ action: 'resetOffsets', group }}
@@ -21,6 +28,8 @@ export function IdleSubscriptions({ group }: { group: string }) {
       button={rowButton}
       label={texts.remove}
       submitLabel={texts.remove}
+      success={texts.removed(topic)}
+      onToggle={(isOpen) => setHeld(isOpen ? rows : undefined)}
       run={() => call('DELETE group/subscription', { group, topic })}
     >
       <Notice tone="warning" title={topic}>
@@ -33,9 +42,21 @@ export function IdleSubscriptions({ group }: { group: string }) {
     shared.lag(rows),
     { title: t.common.actions, width: 190, render: remove },
   ];
+  const card: Column<(typeof rows)[number]> = {
+    ...shared.topic,
+    height: cardHeight,
+    render: (row) => (
+      <FailureCard
+        subject={<TopicLink topic={row.topic} />}
+        actions={remove(row)}
+        reason={texts.lag(format.number(row.lag))}
+        details={null}
+      />
+    ),
+  };
   return (
     <Panel title={texts.title}>
-      <DataTable label={texts.title} rows={rows} columns={columns} rowKey={(row) => row.topic} />
+      <DataTable label={texts.title} rows={rows} columns={isNarrow ? [card] : columns} rowKey={(row) => row.topic} />
     </Panel>
   );
 }

@@ -58,10 +58,15 @@ export function DeleteUser({ username, userType, policies }: UserRow) {
 type PolicyValues = Pick<Input<'PUT policy'>, 'resource' | 'actions' | 'decision'> & { sourceIps?: string };
 const actions: PolicyValues['actions'] = ['Pub', 'Sub', 'Get', 'List', 'Create', 'Update', 'Delete', 'All'];
 
-export function SetPolicy({ username }: UserRow) {
+/** Brokers read the type of a resource in any case, and `Any:*` as `*`. */
+const resourceKey = (resource: string) => resource.trim().toLowerCase().replace(/^any:/, '');
+
+export function SetPolicy({ username, policies }: UserRow) {
   const { t } = useI18n();
+  const hasDenial = (resource: string) =>
+    policies.some((one) => one.decision === 'Deny' && resourceKey(one.resource) === resourceKey(resource));
   const save = (values: PolicyValues) =>
-    call('PUT policy', { ...values, username, sourceIps: splitList(values.sourceIps), keepDenials: true });
+    call('PUT policy', { ...values, username, sourceIps: splitList(values.sourceIps), keepDenials: hasDenial(values.resource) });
   return (
     <ActionDialog
       needs={{ action: 'changeUsers' }}
