@@ -1,9 +1,11 @@
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { once } from 'node:events';
+import { Scope } from '@nestjs/common';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { kyselyAdapter, kyselyDialect } from '../../../src/index.js';
 import { kysely, kyselyParts, type Controlled, type Kysely, type KyselyDriver } from '../database/builders.js';
 import { driver } from '../database/libraries.js';
+import { usesOldestBuilders } from '../database/versions.js';
 import type { World } from '../database/world.js';
 import { only, refusal, stageOn } from './stage.js';
 import type { TransactionObjects } from './transaction-objects.suite.js';
@@ -59,7 +61,9 @@ export function kyselyDetails(world: World, url: () => string, name: KyselyDrive
     const toCamelCase = (column: string) => column.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
     const config = name === 'native' ? { onCreateConnection } : { transform: { column: { from: toCamelCase } } };
     const library = await kysely(world.dialect, url(), name, config);
-    const { database, effect, results } = await stageOn(world, library);
+    const { database, effect, results, setTimer, timers } = await stageOn(world, library);
+    await setTimer('cancelled');
+    await (library.client as Kysely).transaction().execute((transaction) => timers.cancel('cancelled', { transaction }));
     await database.transaction(async () => {
       const before = created;
       await write(library.client, 'kept');
@@ -69,6 +73,24 @@ export function kyselyDetails(world: World, url: () => string, name: KyselyDrive
     expect([await results(), created > 0]).toEqual([only('kept'), name === 'native']);
     await world.stop();
     await library.close();
+  });
+
+  if (!usesOldestBuilders)
+    it('keeps the functions of a transaction without a callback', async () => {
+      await stageOn(world);
+      const trx = await (world.library.client as Kysely).startTransaction().execute();
+      const { fn } = trx as unknown as { fn: { countAll?: unknown } };
+      await trx.rollback().execute();
+      expect(typeof fn.countAll).toBe('function');
+    });
+
+  it('starts beside a request-scoped provider that extends Kysely', async () => {
+    const { library } = await kyselyParts(world.dialect, url(), name);
+    const providers = [{ provide: 'Tenant', useClass: library.Kysely, scope: Scope.REQUEST }];
+    const { effect, results } = await stageOn(world, world.library, { providers });
+    await write(world.library.client, 'kept');
+    await effect('kept');
+    expect(await results()).toEqual(only('kept'));
   });
 
   it('refuses an instance whose dialect is not wrapped, and a pool that the dialect does not use', async () => {

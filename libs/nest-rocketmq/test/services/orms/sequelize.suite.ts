@@ -168,6 +168,16 @@ export function sequelizeDetails(world: World, url: () => string): void {
     expect([await world.count('writes'), (await world.published<string>()).sort(), warnings]).toEqual([2, ['batch', 'half', 'one'], []]);
   });
 
+  it('sees a write without hooks as a use of an unmanaged transaction', async () => {
+    const { database } = await world.start();
+    const hooks: string[] = [];
+    const transaction = await client().transaction();
+    await writes().create({ id: 'undone' }, { transaction, hooks: false });
+    await database.afterCommit(() => hooks.push('undone'));
+    await transaction.rollback();
+    expect(hooks).toEqual([]);
+  });
+
   it('lets a send in the hook of a model follow the transaction that findOrCreate opens, or an unmanaged one', async () => {
     const service = await world.start();
     const afterCreate = async ({ id }: { id: string }) => {

@@ -2,6 +2,7 @@
 import { TransactionEndedError } from '../../../common/errors.js';
 import type { DatabaseDialect } from '../base/database-adapter.js';
 import { called, hasMethods, type Methods } from './pools.js';
+import { restoreColumns } from './postgres-js.js';
 
 export interface CompiledQuery {
   readonly sql: string;
@@ -39,7 +40,9 @@ async function queryInKnex(transaction: KnexTransaction, text: string, values: u
 /** Kysely runs the statement without its plugins, so the result only has to get the shape that the driver gives it. */
 export async function queryInKysely(dialect: DatabaseDialect, db: unknown, text: string, values: unknown[]): Promise<unknown> {
   const { rows, insertId = 0n, numAffectedRows } = await (db as KyselyTransaction).withoutPlugins().executeQuery(compiled(text, values));
-  if (dialect === 'postgres' || numAffectedRows === undefined) return rows;
+  // postgres.js may rename columns below Kysely.
+  if (dialect === 'postgres') return rows.map((row) => restoreColumns(row as object));
+  if (numAffectedRows === undefined) return rows;
   return { affectedRows: Number(numAffectedRows), insertId: String(insertId) };
 }
 

@@ -174,7 +174,7 @@ function watchOutermost(transactor: Transactor, family: Family, watch: Transacti
   return watchTransactor(transactor, family, watch);
 }
 
-/** A callback without a promise may hand the transaction to other code, as `transaction.start` of Objection does. That code joins by using it. */
+/** A callback without a promise may hand the transaction to other code, as `transaction.start` of Objection does. That code joins only if it uses the object directly. */
 function openAlone({ evaluate, container, transaction }: Opening, watch: TransactionWatch): Promise<unknown> {
   const family: Family = {};
   const watched: Container = (transactor) => {

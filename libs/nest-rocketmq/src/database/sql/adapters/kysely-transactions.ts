@@ -55,7 +55,8 @@ function watchControlled(transaction: object, manualOf: () => ManualTransaction)
     get(target, name) {
       const member: unknown = Reflect.get(target, name);
       if (name === 'schema') manualOf().use();
-      if (typeof member !== 'function' || name === 'constructor') return member;
+      // `fn` is a function with members of its own, and builds only expressions.
+      if (typeof member !== 'function' || name === 'constructor' || name === 'fn') return member;
       return (...args: unknown[]) => {
         if (name !== 'commit' && name !== 'rollback') manualOf().use();
         return watchResult(name, Reflect.apply(member, target, args));

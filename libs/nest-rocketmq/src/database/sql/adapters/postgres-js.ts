@@ -26,7 +26,7 @@ export const isPostgresJs = (pool: unknown): pool is PostgresJs => hasMethods(po
 
 /** The module's columns are in snake case, which the option `transform` may have turned into camel, Pascal or kebab case. */
 const inSnakeCase = (name: string) => name.replace(/-|(?<=.)(?=[A-Z])/g, '_').toLowerCase();
-const restoreColumns = (row: object) => Object.fromEntries(Object.entries(row).map(([name, value]) => [inSnakeCase(name), value]));
+export const restoreColumns = (row: object) => Object.fromEntries(Object.entries(row).map(([name, value]) => [inSnakeCase(name), value]));
 
 /** A timeout of a statement or a lock is an outage too, but it leaves the connection open. */
 function isLoss(error: unknown): boolean {

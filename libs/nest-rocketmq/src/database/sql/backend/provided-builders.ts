@@ -52,6 +52,8 @@ export async function followProvidedBuilders(modules: ModulesContainer, own: Joi
       if (!names.has(db)) names.set(db, `${name} in ${module} (Kysely)`);
     });
   }
-  const others = await Promise.all(Array.from(names, async ([db, name]) => ((await followProvidedKysely(db, own, limits)) ? [] : [name])));
+  // Nest keeps an object without fields for a scoped provider, and Kysely's methods throw on it.
+  const isAccepted = (db: Kysely) => followProvidedKysely(db, own, limits).catch(() => true);
+  const others = await Promise.all(Array.from(names, async ([db, name]) => ((await isAccepted(db)) ? [] : [name])));
   return others.flat();
 }
