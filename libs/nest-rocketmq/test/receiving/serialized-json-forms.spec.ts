@@ -12,7 +12,7 @@ import {
   type Provider,
 } from '@nestjs/common';
 import { APP_INTERCEPTOR, NestFactory, Reflector } from '@nestjs/core';
-import { Exclude, Expose, instanceToPlain, Transform, Type } from 'class-transformer';
+import { Exclude, Expose, instanceToPlain, plainToInstance, Transform, Type } from 'class-transformer';
 import type * as MongoosePackage from 'mongoose';
 import { map, of } from 'rxjs';
 import { z } from 'zod';
@@ -129,6 +129,12 @@ class Entity {
   password = 'secret';
 }
 
+class Receipt {
+  @Expose() @Transform(({ obj }) => (obj as Entity).id.toHexString(), { toClassOnly: true }) number!: string;
+  @Expose() @Transform(({ value }) => (value as Decimal).toFixed(1), { toClassOnly: true }) total!: string;
+  @Expose() price!: Decimal;
+}
+
 const product = { cost: '19.99', rounded: '20.0', count: 2 };
 
 it.each<[string, unknown, unknown, ClassSerializerContextOptions?]>([
@@ -145,6 +151,12 @@ it.each<[string, unknown, unknown, ClassSerializerContextOptions?]>([
   ['an exposed decimal', new Product(), { ...product, seller: {} }, { excludeExtraneousValues: true }],
   ['a toJSON that calls class-transformer', [new SelfTransforming()], [{ cents: 200, version: 2 }]],
   ['an entity that is converted to another class', new Entity(), { id: ID }, { type: Summary, excludeExtraneousValues: true }],
+  [
+    'scalars whose methods a conversion calls',
+    { id, total: price, price },
+    { number: ID, total: '20.0', price: '19.99' },
+    { type: Receipt, excludeExtraneousValues: true },
+  ],
   ['plain data with the strategy excludeAll', { name: 'ann' }, {}, { strategy: 'excludeAll' }],
   [
     'an exception',
@@ -161,6 +173,17 @@ it.each([
 ])('follows toJSON in a reply that is serialized with %s', async (_, options) => {
   const serializer = { provide: APP_INTERCEPTOR, useValue: new StandardSchemaSerializerInterceptor(new Reflector(), options) };
   expect(await replyOf({ owner: document, price }, serializer)).toEqual({ owner: member, price: '19.99' });
+});
+
+it('lets a subclass of the serializer convert the JSON form of a document to another class', async () => {
+  class Converting extends ClassSerializerInterceptor {
+    override serialize(reply: { toJSON(): object }, options: ClassSerializerContextOptions) {
+      return super.serialize(plainToInstance(Summary, reply.toJSON()), options);
+    }
+  }
+  const Reference = new Mongoose().model('Reference', new Schema({ id: Schema.Types.ObjectId }, { _id: false }));
+  const serializer = { provide: APP_INTERCEPTOR, useValue: new Converting(new Reflector()) };
+  expect(await replyOf(new Reference({ id }), serializer)).toEqual({ id: ID });
 });
 
 describe.each([Scope.DEFAULT, Scope.REQUEST])('a subclass of the serializer (scope %d)', (scope) => {

@@ -16,7 +16,9 @@ const ORIGINAL = Symbol('original');
 const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
 
 /** @returns the object behind a view, or else the value itself */
-const originalOf = (value: unknown): unknown => (isObject(value) ? (value[ORIGINAL] ?? value) : value);
+const originalOf = (value: unknown): unknown => (Object(value) === value ? ((value as Fields)[ORIGINAL] ?? value) : value);
+
+const isOpaque = (value: unknown): value is () => unknown => typeof value === 'function' && originalOf(value) !== value;
 
 const staysAsItIs = (value: object): boolean => types.isDate(value) || ArrayBuffer.isView(value) || isOutcome(value);
 
@@ -39,31 +41,28 @@ function isTransformedByToJson(object: Fields): boolean {
 }
 
 /** The target is empty, because a proxy could not replace the fields of a frozen object. It receives what class-transformer assigns. */
-function proxyOf(original: object, prototype: object | null, keys: readonly string[], read: Read): object {
+function proxyOf(original: object, prototype: object | null, keys: readonly string[], read: Read, target: object = {}): object {
   const listed = new Set<PropertyKey>(keys);
   const get = (assigned: Fields, key: PropertyKey) => {
     if (key === ORIGINAL) return original;
     if (Object.hasOwn(assigned, key)) return assigned[key];
     return key === 'constructor' ? (prototype?.constructor ?? Object) : read(key);
   };
-  return new Proxy<Fields>(
-    {},
-    {
-      get,
-      set: (assigned, key, value) => Reflect.set(assigned, key, value),
-      deleteProperty: (assigned, key) => {
-        listed.delete(key);
-        return Reflect.set(assigned, key, undefined);
-      },
-      has: (_, key) => listed.has(key) || (prototype !== null && key in prototype),
-      getPrototypeOf: () => prototype,
-      ownKeys: (assigned) => [...new Set([...listed, ...Object.keys(assigned).filter((key) => assigned[key] !== undefined)])] as string[],
-      getOwnPropertyDescriptor: (assigned, key) =>
-        listed.has(key)
-          ? { enumerable: true, configurable: true, get: () => get(assigned, key) }
-          : Reflect.getOwnPropertyDescriptor(assigned, key),
+  return new Proxy(target as Fields, {
+    get,
+    set: (assigned, key, value) => Reflect.set(assigned, key, value),
+    deleteProperty: (assigned, key) => {
+      listed.delete(key);
+      return Reflect.set(assigned, key, undefined);
     },
-  );
+    has: (_, key) => listed.has(key) || (prototype !== null && key in prototype),
+    getPrototypeOf: () => prototype,
+    ownKeys: (assigned) => [...new Set([...listed, ...Object.keys(assigned).filter((key) => assigned[key] !== undefined)])] as string[],
+    getOwnPropertyDescriptor: (assigned, key) =>
+      listed.has(key)
+        ? { enumerable: true, configurable: true, get: () => get(assigned, key) }
+        : Reflect.getOwnPropertyDescriptor(assigned, key),
+  });
 }
 
 /** The views of one reply. They are lazy, so that a field which the serializer omits is never read. */
@@ -75,7 +74,7 @@ export class JsonViews {
   /** @param hasDecorators false if the serializer first converts the reply to another class, so that the decorators of its own classes do not apply */
   constructor(private readonly hasDecorators: boolean) {}
 
-  /** @param isInspected whether code of the application may receive the value, so that a decimal has to remain an object */
+  /** @param isInspected whether a decorator of the reply's own classes or a schema may receive the value */
   of(value: unknown, isInspected: boolean): unknown {
     if (!isObject(value) || staysAsItIs(value) || originalOf(value) !== value) return value;
     const views = this.views[isInspected ? 1 : 0];
@@ -92,7 +91,7 @@ export class JsonViews {
     const form = jsonFormOf(object);
     if (form === object) return this.ofFields(object, isInspected);
     if (Array.isArray(form)) return this.ofCollection(object, form, isInspected);
-    if (!isObject(form) || staysAsItIs(form)) return isInspected ? this.ofScalar(object, form) : form;
+    if (!isObject(form) || staysAsItIs(form)) return isInspected ? this.ofScalar(object, form) : this.ofOpaque(object, form);
     if (types.isMap(form) || needsPlainForm(form) || isTransformedByToJson(object)) return this.of(form, false);
     return this.ofForm(object, form);
   }
@@ -116,7 +115,7 @@ export class JsonViews {
     const keys = Object.keys(form).filter((key) => typeof form[key] !== 'function');
     return proxyOf(object, Reflect.getPrototypeOf(object), keys, (key) => {
       const isField = Object.prototype.propertyIsEnumerable.call(object, key) && typeof object[key] !== 'function';
-      if (!keys.includes(key as string)) return isField ? undefined : this.member(object, key, true);
+      if (!keys.includes(key as string)) return isField ? undefined : this.member(object, key, this.hasDecorators);
       if (isField && form[key] === object[key]) return this.of(form[key], this.hasDecorators);
       return isContainer(form[key]) ? this.ofConverted(object[key], form[key]) : this.of(form[key], false);
     });
@@ -150,11 +149,21 @@ export class JsonViews {
     return proxyOf(object, Reflect.getPrototypeOf(object), [], (key) => (key === 'then' ? then : this.member(object, key, true)));
   }
 
+  /**
+   * A conversion to another class would pass that promise to `@Transform`, but leaves a function as it is. This one has the class and the methods of
+   * the object, and returns its JSON form.
+   */
+  private ofOpaque(object: Fields, form: unknown): object {
+    const target = () => form;
+    for (const key of Reflect.ownKeys(target)) Reflect.deleteProperty(target, key);
+    return proxyOf(object, Reflect.getPrototypeOf(object), [], (key) => this.member(object, key, false), target);
+  }
+
   /** Getters and methods run on the original, which has the private fields. */
   private member(object: Fields, key: PropertyKey, isInspected: boolean): unknown {
     const member = object[key];
     if (typeof member !== 'function') return this.of(member, isInspected);
-    return (...args: unknown[]) => this.of(Reflect.apply(member, object, args.map(originalOf)), true);
+    return (...args: unknown[]) => this.of(Reflect.apply(member, object, args.map(originalOf)), false);
   }
 }
 
@@ -169,9 +178,8 @@ const isContainer = (value: unknown): value is Fields =>
 export function hasViews(root: unknown): boolean {
   const reached = new Set([root]);
   for (const value of reached) {
-    if (!isObject(value)) continue;
     if (originalOf(value) !== value || types.isPromise(value)) return true;
-    if (isContainer(value)) for (const member of Object.values(value).filter(isObject)) reached.add(member);
+    if (isContainer(value)) for (const member of Object.values(value).filter((one) => Object(one) === one)) reached.add(member);
   }
   return false;
 }
@@ -179,6 +187,7 @@ export function hasViews(root: unknown): boolean {
 /** Replaces those views with their objects, and those promises with their values. */
 export async function withoutViews(value: unknown, depth = 0): Promise<unknown> {
   if (types.isPromise(value)) return withoutViews(await value, depth + 1);
+  if (isOpaque(value)) return value();
   if (!isContainer(value) || depth > DEPTH_MAX) return originalOf(value);
   const entries = Object.entries(value);
   const members = await Promise.all(entries.map(([, member]) => (hasViews(member) ? withoutViews(member, depth + 1) : member)));
