@@ -91,6 +91,22 @@ const cases: readonly Case<unknown>[] = [
       return failing(inSession(work));
     },
   ],
+  [
+    'a rollback of a session that a helper has begun and returned',
+    WITHDRAWN,
+    async ({ send }) => {
+      const begin = async () => {
+        const opened = await connection.startSession();
+        opened.startTransaction();
+        return opened;
+      };
+      const session = await begin();
+      await write(session);
+      await send('a');
+      await session.abortTransaction();
+      await session.endSession();
+    },
+  ],
   ['a send before the first operation', { held: ['a'] }, ({ send }) => failing(inSession(() => send('a').then(decline)))],
   [
     'a caller that sends at once after it has passed its session to a job that fails',
