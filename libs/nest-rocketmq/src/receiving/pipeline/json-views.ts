@@ -41,7 +41,8 @@ function isTransformedByToJson(object: Fields): boolean {
 }
 
 /** The target is empty, because a proxy could not replace the fields of a frozen object. It receives what class-transformer assigns. */
-function proxyOf(original: object, prototype: object | null, keys: readonly string[], read: Read, target: object = {}): object {
+function proxyOf(original: object, keys: readonly string[], read: Read, target: object = {}): object {
+  const prototype = Reflect.getPrototypeOf(original);
   const listed = new Set<PropertyKey>(keys);
   const get = (assigned: Fields, key: PropertyKey) => {
     if (key === ORIGINAL) return original;
@@ -103,17 +104,17 @@ export class JsonViews {
     if (types.isMap(object)) return new Map(Array.from(object, ([key, member]) => [key, view(member)]));
     if (isPromise(object)) {
       const then = (resolve: (value: unknown) => void, reject: () => void) => object.then((value) => resolve(view(value)), reject);
-      return proxyOf(object, Reflect.getPrototypeOf(object), [], (key) => (key === 'then' ? then : this.member(object, key, true)));
+      return proxyOf(object, [], (key) => (key === 'then' ? then : this.member(object, key, true)));
     }
     const areInspected = isInspected || (this.hasDecorators && !isLiteral(object));
-    return proxyOf(object, Reflect.getPrototypeOf(object), Object.keys(object), (key) => this.member(object, key, areInspected));
+    return proxyOf(object, Object.keys(object), (key) => this.member(object, key, areInspected));
   }
 
   /** A field that `toJSON` omits is undefined, because `@Expose` would read it even if it is not listed. */
   private ofForm(object: Fields, form: Fields): unknown {
     if (hasBuiltInContent(object)) return this.of(form, false);
     const keys = Object.keys(form).filter((key) => typeof form[key] !== 'function');
-    return proxyOf(object, Reflect.getPrototypeOf(object), keys, (key) => {
+    return proxyOf(object, keys, (key) => {
       const isField = Object.prototype.propertyIsEnumerable.call(object, key) && typeof object[key] !== 'function';
       if (!keys.includes(key as string)) return isField ? undefined : this.member(object, key, this.hasDecorators);
       if (isField && form[key] === object[key]) return this.of(form[key], this.hasDecorators);
@@ -146,7 +147,7 @@ export class JsonViews {
   /** Only through a promise does class-transformer let an object become a string or a number, whatever its strategy is. */
   private ofScalar(object: Fields, form: unknown): object {
     const then = (resolve: (value: unknown) => void) => resolve(form);
-    return proxyOf(object, Reflect.getPrototypeOf(object), [], (key) => (key === 'then' ? then : this.member(object, key, true)));
+    return proxyOf(object, [], (key) => (key === 'then' ? then : this.member(object, key, true)));
   }
 
   /**
@@ -156,7 +157,7 @@ export class JsonViews {
   private ofOpaque(object: Fields, form: unknown): object {
     const target = () => form;
     for (const key of Reflect.ownKeys(target)) Reflect.deleteProperty(target, key);
-    return proxyOf(object, Reflect.getPrototypeOf(object), [], (key) => this.member(object, key, false), target);
+    return proxyOf(object, [], (key) => this.member(object, key, false), target);
   }
 
   /** Getters and methods run on the original, which has the private fields. */
