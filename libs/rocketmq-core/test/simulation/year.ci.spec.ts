@@ -22,7 +22,7 @@ describe('a year on a small disk', () => {
   });
 
   it.each<[YearFault, number, string | RegExp]>([
-    ['a deletion is not reported', 70, 'without a report'],
+    ['a deletion is not reported', 102, 'without a report'],
     ['a subscription is not stored', 10, 'without a report'],
     ['kept files give way to any foreign file', 6, 'in vain'],
     ['dead letters are kept at any price', 365, /a send was refused|% full/],
