@@ -91,8 +91,8 @@ const cases: readonly Case<unknown>[] = [
       return failing(inSession(work));
     },
   ],
-  [
-    'a rollback of a session that a helper has begun and returned',
+  ...Object.entries(WRITES).map(([name, writeIn]): Case<unknown> => [
+    `a rollback after ${name} in a session that a helper has begun and returned`,
     WITHDRAWN,
     async ({ send }) => {
       const begin = async () => {
@@ -101,12 +101,12 @@ const cases: readonly Case<unknown>[] = [
         return opened;
       };
       const session = await begin();
-      await write(session);
+      await writeIn(session);
       await send('a');
       await session.abortTransaction();
       await session.endSession();
     },
-  ],
+  ]),
   ['a send before the first operation', { held: ['a'] }, ({ send }) => failing(inSession(() => send('a').then(decline)))],
   [
     'a caller that sends at once after it has passed its session to a job that fails',
