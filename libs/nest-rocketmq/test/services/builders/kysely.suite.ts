@@ -63,7 +63,7 @@ export function kyselyDetails(world: World, url: () => string, name: KyselyDrive
     const library = await kysely(world.dialect, url(), name, config);
     const { database, effect, results, setTimer, timers } = await stageOn(world, library);
     await setTimer('cancelled');
-    await (library.client as Kysely).transaction().execute((transaction) => timers.cancel('cancelled', { transaction }));
+    await library.client.transaction().execute((transaction) => timers.cancel('cancelled', { transaction }));
     await database.transaction(async () => {
       const before = created;
       await write(library.client, 'kept');
@@ -125,6 +125,26 @@ export function kyselyDetails(world: World, url: () => string, name: KyselyDrive
     expect(warnings).toEqual([expect.stringContaining('repeats them: Reports in App (Kysely). ')]);
     await other.destroy();
   });
+
+  if (name === 'native')
+    it('lets the start hooks run before it asks a provider for a connection', async () => {
+      const { library, pool } = await kyselyParts(world.dialect, url(), name);
+      const steps: string[] = [];
+      const createPool = () => {
+        steps.push('pool');
+        return pool;
+      };
+      const Dialect = library[world.dialect === 'mysql' ? 'MysqlDialect' : 'PostgresDialect'];
+      const lazy = new library.Kysely({ dialect: new Dialect({ pool: createPool }) });
+      const providers = [
+        { provide: 'Reports', useValue: lazy },
+        { provide: 'Secrets', useValue: { onApplicationBootstrap: () => steps.push('hook') } },
+      ];
+      const { warnings } = await world.start({ relay: false, providers });
+      await eventually(() => warnings.length > 0);
+      expect(steps).toEqual(['hook', 'pool']);
+      await lazy.destroy();
+    });
 
   if (name === 'native')
     it("follows a provider on the pool of the driver's adapter, without a warning", async () => {

@@ -8,7 +8,11 @@ import { hasMethods, wrapMethod, type Method, type Methods } from './pools.js';
 export interface Kysely extends Methods<'transaction' | 'withoutPlugins'> {
   readonly isTransaction: boolean;
   connection(): { execute(work: () => Promise<unknown>): Promise<unknown> };
-  getExecutor(): { readonly adapter: object; withConnectionProvider(provider: object): object };
+  getExecutor(): {
+    readonly adapter: object;
+    withConnectionProvider(provider: object): object;
+    provideConnection<T>(work: (connection: object) => Promise<T>): Promise<T>;
+  };
 }
 
 type Builder = Methods<'execute'>;

@@ -26,34 +26,43 @@ function followProvidedKnex(knex: Knex, { pool, find, watch }: JoinedPool): void
   else if (isFollowedKnex(pool) && knex.client.pool === (pool as Client).pool) followSibling(knex, pool as Client, find, watch);
 }
 
-/** Kysely does not reveal its pool, so it has to ask for a connection. @returns whether it uses the pool of an adapter */
-async function followProvidedKysely(db: Kysely, own: JoinedPool, limits: Limits): Promise<boolean> {
+/** @returns whether the instance has been given to an adapter */
+function followAdaptedKysely(db: Kysely, own: JoinedPool): boolean {
   const wrapped = kyselyPoolOf(db);
   if (wrapped === own.pool) followKysely(db, own.find, own.watch);
-  if (wrapped !== undefined && hasSlots(wrapped)) return true;
+  return wrapped !== undefined && hasSlots(wrapped);
+}
+
+/** Kysely does not reveal its pool, so it has to ask for a connection. @returns whether it uses the pool of an adapter, or no database at all */
+function probeKysely(db: Kysely, limits: Limits): Promise<boolean> {
   const { promise: seen, resolve: see } = Promise.withResolvers<boolean>();
   const onUse = ({ find, watch }: JoinedPool) => {
     followKysely(db, find, watch);
     see(true);
   };
-  const miss = () => see(false);
-  probingPool(onUse, async () => db.connection().execute(() => Promise.resolve())).then(miss, miss);
+  // An instance with Kysely's DummyDriver only compiles queries.
+  const isDummy = (connection: object) => Promise.resolve(connection.constructor.name === 'DummyConnection');
+  probingPool(onUse, async () => db.getExecutor().provideConnection(isDummy)).then(see, () => see(false));
   return within(seen, { ...limits, timeoutMs: PROBE_MS }).catch(() => false);
 }
 
-/** Follows the instances among the providers that use an adapter's pool. @returns the names of the Kysely instances that use another pool */
-export async function followProvidedBuilders(modules: ModulesContainer, own: JoinedPool, limits: Limits): Promise<string[]> {
+/** Follows the instances among the providers that are known to use an adapter's pool. @returns the other Kysely instances, with their names */
+export function followProvidedBuilders(modules: ModulesContainer, own: JoinedPool): ReadonlyMap<Kysely, string> {
   const names = new Map<Kysely, string>();
   for (const { name, module, value } of heldIn(modules)) {
     examine(value, (found) => {
       if ('transactionProvider' in found && isKnex(found)) followProvidedKnex(unproxied(found), own);
       if (!isKysely(found) || found.isTransaction) return;
       const db = unproxied(found);
-      if (!names.has(db)) names.set(db, `${name} in ${module} (Kysely)`);
+      // Nest keeps an object without fields for a scoped provider. Kysely's methods throw on it, so `examine` skips it.
+      if (!names.has(db) && !followAdaptedKysely(db, own)) names.set(db, `${name} in ${module} (Kysely)`);
     });
   }
-  // Nest keeps an object without fields for a scoped provider, and Kysely's methods throw on it.
-  const isAccepted = (db: Kysely) => followProvidedKysely(db, own, limits).catch(() => true);
-  const others = await Promise.all(Array.from(names, async ([db, name]) => ((await isAccepted(db)) ? [] : [name])));
+  return names;
+}
+
+/** Follows those of the instances that turn out to use an adapter's pool. @returns the names of those that use another pool */
+export async function probeBuilders(names: ReadonlyMap<Kysely, string>, limits: Limits): Promise<string[]> {
+  const others = await Promise.all(Array.from(names, async ([db, name]) => ((await probeKysely(db, limits)) ? [] : [name])));
   return others.flat();
 }
