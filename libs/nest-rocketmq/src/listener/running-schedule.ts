@@ -15,6 +15,8 @@ export interface RunningSchedule {
   isCovered(message: ReceivedMessage): Promise<boolean>;
   /** For `@Scheduled`: records the call, which then stands for all ticks so far. */
   beginCall(message: ReceivedMessage): Promise<void>;
+  /** Like `beginCall`, but only the returned function writes the record. That function never rejects. */
+  deferCall(message: ReceivedMessage): Promise<() => Promise<void>>;
   /** Does nothing unless a call has begun for the message. Never rejects. */
   endCall(message: ReceivedMessage, failure: string | undefined): Promise<void>;
 }

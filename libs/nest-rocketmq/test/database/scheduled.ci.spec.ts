@@ -104,9 +104,10 @@ describe('a method with @Scheduled', () => {
 
   it('gets only its own ticks if a service with another table uses its name, and both are told', async () => {
     const frequent = await startJob(undefined, 10_000);
-    const rare = await startJob(undefined, 1000 * DAY_MS);
+    // The ticks of one name share a queue, so the clash shows once both services have ticked.
+    const rare = await startJob(undefined, 30_000);
     for (let tick = 0; tick < 5; tick += 1) await pass(10_000);
-    expect([frequent.calls.length, rare.calls]).toEqual([5, []]);
+    expect([frequent.calls.length, rare.calls.length]).toEqual([5, 1]);
     for (const { problems } of [frequent, rare])
       expect(await problems()).toEqual([expect.stringContaining('also has a schedule named sweep')]);
   });
@@ -123,6 +124,21 @@ describe('a method with @Scheduled', () => {
     // The broker shares the log, and reports the optional requests that it refuses.
     const ofApplication = warnings.filter((text) => !/requests? (was|were) refused/.test(text));
     expect([calls.length, ofApplication, await problems()]).toEqual([2, [], []]);
+  });
+
+  it('does not tick while its schedule is off, and leaves the ticks of another service alone', async () => {
+    const calls: unknown[] = [];
+    @Injectable()
+    class Jobs {
+      @Scheduled('sweep', () => undefined)
+      sweep(tick: unknown) {
+        calls.push(tick);
+      }
+    }
+    await start([Jobs]);
+    const other = await startJob(undefined, 10_000);
+    for (let tick = 0; tick < 5; tick += 1) await pass(10_000);
+    expect([calls, other.calls.length]).toEqual([[], 5]);
   });
 
   it('needs a name and a schedule', () => {

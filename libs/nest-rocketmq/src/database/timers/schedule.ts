@@ -150,19 +150,38 @@ export class ListenerSchedule implements RunningSchedule {
   }
 
   async isCovered(message: ReceivedMessage): Promise<boolean> {
-    const row = await this.parts.store.transact((rows) => rows.get(this.recordName));
-    const record = row && (JSON.parse(row.content) as ScheduleRecord);
+    const record = await this.readRecord();
     const call = record?.clusters.find((cluster) => this.isOwn(cluster))?.call;
     const mark = markOf(message);
     if (call === undefined || call.messageId === message.messageId) return false;
-    if (mark !== undefined && mark.id === record?.id) return mark.count <= call.count;
+    if (mark !== undefined && mark.id === record?.id) {
+      // A tick that was still in the outbox also stands for those that were dropped behind it.
+      const standsForLater = record.count > call.count && message.bornTimestamp > call.startedAt;
+      return mark.count <= call.count && !standsForLater;
+    }
     return attemptOf(message) > 1 && message.bornTimestamp < call.startedAt;
   }
 
-  async beginCall(message: ReceivedMessage): Promise<void> {
+  beginCall(message: ReceivedMessage): Promise<void> {
+    return this.recordCall(message, this.parts.connection.clock.now(), undefined);
+  }
+
+  async deferCall(message: ReceivedMessage): Promise<() => Promise<void>> {
     const startedAt = this.parts.connection.clock.now();
+    const count = (await this.readRecord())?.count ?? 0;
+    // Without the record, the waiting ticks only cause one more call.
+    return () => this.recordCall(message, startedAt, count).catch(() => undefined);
+  }
+
+  private async readRecord(): Promise<ScheduleRecord | undefined> {
+    const row = await this.parts.store.transact((rows) => rows.get(this.recordName));
+    return row && (JSON.parse(row.content) as ScheduleRecord);
+  }
+
+  /** @param count the number of the last tick that the call covers, or undefined for the latest one */
+  private async recordCall(message: ReceivedMessage, startedAt: number, count: number | undefined): Promise<void> {
     await this.change(({ record, cluster }) => {
-      cluster.call = { messageId: message.messageId, count: record.count, startedAt, failure: cluster.call?.failure };
+      cluster.call = { messageId: message.messageId, count: count ?? record.count, startedAt, failure: cluster.call?.failure };
     });
     this.begun.add(message);
   }

@@ -2,7 +2,7 @@ import { SCHEDULED_PREFIX } from 'rocketmq-core/internal/protocol';
 import { ListenerConfigurationError } from '../../common/errors.js';
 import { sha256 } from '../../common/sha256.js';
 import type { RocketMQListenerOptions, Schedule } from '../../listener/listener-options.js';
-import type { Setting } from '../../listener/setting.js';
+import type { SettingSource } from '../../listener/setting.js';
 import { jsonCodec } from '../../topics/codec.js';
 import { declareListener } from './listener.decorators.js';
 
@@ -32,7 +32,11 @@ function topicOf(name: string): string {
  * @param name identifies the schedule in all applications that share a cluster and a namespace. Its topic and its group are `nest-scheduled-<name>`
  * @param schedule either `cron`, whose `timeZone` is UTC by default, or `everyMs`. A function may return undefined to turn the schedule off
  */
-export function Scheduled(name: string, schedule: Setting<Schedule>, options: ScheduledOptions = {}): MethodDecorator {
+export function Scheduled(
+  name: string,
+  schedule: Schedule | ((source: SettingSource) => Schedule | undefined),
+  options: ScheduledOptions = {},
+): MethodDecorator {
   if (typeof name !== 'string' || name.trim() === '' || !['object', 'function'].includes(typeof schedule))
     throw new ListenerConfigurationError("@Scheduled needs a name and a schedule, as in @Scheduled('reports', { cron: '0 2 * * *' })");
   const topic = topicOf(name);
