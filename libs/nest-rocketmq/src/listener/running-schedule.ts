@@ -26,6 +26,6 @@ export interface ListenerSchedules {
   add(listener: ListenerSettings, isRunning: () => boolean): Promise<void>;
   remove(listener: ListenerSettings): void;
   of(listener: ListenerSettings): RunningSchedule | undefined;
-  /** Finds out whether the group of these listeners is new, which its offsets show only until it starts. Never rejects. */
+  /** Finds out which brokers these listeners reach, and whether their group is new, which its offsets show only until it starts. Never rejects. */
   beforeStart(listeners: readonly ListenerSettings[]): Promise<void>;
 }

@@ -131,8 +131,9 @@ function dueTick(own: KnownCalendar, { firedUntil, merged }: Progress, { expecte
  * @param row the cluster's row, which is empty if it does not exist
  */
 export function visit(cluster: ClusterRecord, row: Partial<StoredTimer>, given: Visit) {
-  const { calendar, declaredAt, nowMs } = given;
-  const before = progressOf(cluster, row, Math.min(declaredAt, nowMs));
+  const { calendar, declaredAt, isFirst, expectedAt, nowMs } = given;
+  // If somebody has deleted the row, the ticks that this process has already seen must not fire again.
+  const before = progressOf(cluster, row, Math.min(isFirst ? declaredAt : expectedAt - 1, nowMs));
   const own = ownCalendar(cluster, before, given);
   const tick = dueTick(own, before, given);
   const progress = tick === undefined ? before : afterFiring(before, tick, nowMs);

@@ -60,6 +60,8 @@ export class ListenerSchedule implements RunningSchedule {
   error: string | undefined;
   /** Whether the group had no offsets when this process started it. */
   isGroupNew = false;
+  /** The brokers of the topic at that time. They identify the cluster if other processes have other addresses for its name servers. */
+  brokers: readonly string[] = [];
   private readonly declaredAt: number;
   private readonly name: string;
   private readonly recordName: string;
@@ -201,7 +203,7 @@ export class ListenerSchedule implements RunningSchedule {
   }
 
   private isOwn({ names, suffix }: ClusterRecord): boolean {
-    return this.ownSuffixes.has(suffix) || this.parts.destinations.accepts(names);
+    return this.ownSuffixes.has(suffix) || this.parts.destinations.accepts(names) || names.some((name) => this.brokers.includes(name));
   }
 
   /** The record may have been deleted and written again since this process has read it. */
@@ -218,14 +220,21 @@ export class ListenerSchedule implements RunningSchedule {
     const { reading, result } = await store.transact(async (rows) => {
       const row = await rows.lock(this.recordName);
       const record = row === undefined ? this.newRecord() : (JSON.parse(row.content) as ScheduleRecord);
-      const cluster = clusterIn(record, destinations.own, (one) => this.isOwn(one));
-      if (!cluster.groups.some((one) => one.group === group)) cluster.groups.push({ group, count: this.isGroupNew ? record.count : 0 });
+      const cluster = clusterIn(record, [...destinations.own, ...this.brokers], (one) => this.isOwn(one));
+      if (!cluster.groups.some((one) => one.group === group)) cluster.groups.push({ group, count: this.startIn(record) });
       const done = { reading: { record, cluster }, result: await work({ record, cluster }, rows) };
       await rows.put([{ name: this.recordName, dueAt: null, content: JSON.stringify(record), body: Buffer.alloc(0) }]);
       return done;
     });
     this.last = reading;
     return result;
+  }
+
+  /** A group starts only once, even if its entry is lost, as when two clusters turn out to be one. */
+  private startIn(record: ScheduleRecord): number {
+    const known =
+      this.last?.record.id === record.id ? this.last.cluster.groups.find(({ group }) => group === this.listener.group) : undefined;
+    return known?.count ?? (this.isGroupNew ? record.count : 0);
   }
 
   /** A running process restores the identity of a record that somebody has deleted, so that the waiting ticks still run. */

@@ -1,4 +1,7 @@
 import { Injectable } from '@nestjs/common';
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo } from 'node:net';
+import { pipeline } from 'node:stream';
 import type { Clock } from 'rocketmq-core/client';
 import { eventually } from 'rocketmq-core/internal/testing';
 import { itInLongSet, SEARCH_TIMEOUT_MS } from '../../../../rocketmq-core/test/kit/sizes.js';
@@ -9,8 +12,10 @@ import {
   RocketMQListenerRegistry,
   RocketMQTemplate,
   RocketMQTimers,
+  type ScheduleTick,
 } from '../../../src/index.js';
 import { RocketMQTesting } from '../../../testing/index.js';
+import { signal } from '../../kit/listening.js';
 import type { DatabaseKind } from './database.js';
 import { IN_PRODUCTION, timersWorld, type Server } from './timers-world.js';
 
@@ -69,6 +74,50 @@ function describeSharedTables(world: World): void {
     skewMs = DAY_MS;
     await eventually(() => first.length + second.length === 2);
     expect(second).toEqual(first);
+  });
+
+  it('makes up for a tick that was missed while the name server got another address', async () => {
+    const { client, namesrvAddr } = world.testing.connectionOptions;
+    const real = client?.clock as Clock;
+    const port = Number(String(namesrvAddr).split(':')[1]);
+    const forwarder = createServer((socket) => void pipeline(socket, connect(port, '127.0.0.1'), socket, () => undefined));
+    await once(forwarder.listen(0, '127.0.0.1'), 'listening');
+    try {
+      const former = await world.start({ createTables: true }, [], IN_PRODUCTION);
+      await listen(former);
+      await world.testing.advance(1000).then(() => world.testing.drain());
+      await world.stopAll();
+      const moved = { namesrvAddr: `127.0.0.1:${(forwarder.address() as AddressInfo).port}` };
+      const tomorrow = { client: { clock: clockWith(real, () => real.now() + DAY_MS) } };
+      const calls = await listen(await world.start({}, [], { ...IN_PRODUCTION, ...moved, ...tomorrow }));
+      await eventually(() => calls.length > 0);
+      expect(calls).toHaveLength(1);
+    } finally {
+      await world.stopAll();
+      forwarder.close();
+    }
+  });
+
+  it('neither skips a waiting tick nor repeats one after the rows of a running schedule were deleted', async () => {
+    const { testing } = world;
+    const { app } = await world.start();
+    const finished = signal();
+    const times: number[] = [];
+    const handler = ({ dueAt }: ScheduleTick) => {
+      times.push(Date.parse(dueAt));
+      return finished.fired;
+    };
+    const everyMs = 60_000;
+    await testing.advance(everyMs - (testing.now() % everyMs));
+    const listener = { id: 'report', topic: 'ticks', group: 'reports', schedule: { everyMs }, concurrency: 1 };
+    await app.get(RocketMQListenerRegistry).register({ ...listener, handler });
+    await testing.advance(2 * everyMs + 1000);
+    await world.database.drop('rocketmq_outbox_timers');
+    await world.start();
+    await testing.advance(everyMs);
+    finished.fire();
+    await testing.drain();
+    expect(times.map((time) => (time - Math.min(...times)) / everyMs).toSorted((a, b) => a - b)).toEqual([0, 1, 2]);
   });
 }
 
