@@ -135,6 +135,43 @@ class Receipt {
   @Expose() price!: Decimal;
 }
 
+class Login {
+  name = 'ann';
+  @Exclude() password = 'secret';
+}
+
+/** Has a `toJSON` that returns what the given function makes of the instance. */
+function sessionWith(form: (session: { login: Login; all: Map<string, Login>; key: string }) => unknown): object {
+  class Session {
+    login = new Login();
+    all = new Map([['a', new Login()]]);
+    @Exclude() key = 'secret';
+    toJSON() {
+      return form(this);
+    }
+  }
+  return new Session();
+}
+
+class Vault {
+  readonly #kind = 'vault';
+  name = 'ann';
+  @Exclude() key = 'secret';
+  toJSON() {
+    return { kind: this.#kind, name: this.name, hash: this.key };
+  }
+}
+
+class Profile {
+  password = 'secret';
+  @Expose() pin = '1234';
+  @Expose() @Transform(({ obj }) => (obj as Profile).password === 'secret' && (obj as Profile).pin === '1234') isProtected?: boolean;
+  @Transform(({ value }) => structuredClone(value as object)) settings = { tags: ['a'] };
+  toJSON() {
+    return { settings: this.settings };
+  }
+}
+
 const product = { cost: '19.99', rounded: '20.0', count: 2 };
 
 it.each<[string, unknown, unknown, ClassSerializerContextOptions?]>([
@@ -144,6 +181,13 @@ it.each<[string, unknown, unknown, ClassSerializerContextOptions?]>([
   ['a class with both toJSON and @Exclude', new Page([{ account: new Account() }]), { items: [{ account: { name: 'ann' } }] }],
   ['a toJSON that converts its relations', new Team(), { lead: { name: 'ann' }, all: [{ name: 'ann' }], some: [{ name: 'ann' }] }],
   ['an exposed field that toJSON hides', new Account(), { name: 'ann' }, { strategy: 'excludeAll' }],
+  ['an excluded field that toJSON renames', [sessionWith(({ key }) => ({ hash: key, price }))], [{ price: '19.99' }]],
+  ['an instance that toJSON spreads', sessionWith(({ login }) => ({ ...(login as object) })), { name: 'ann' }],
+  ['an instance that toJSON moves', sessionWith(({ login }) => ({ data: login })), { data: { name: 'ann' } }],
+  ['items that toJSON copies', sessionWith(({ all }) => structuredClone([...all.values()])), [{ name: 'ann' }]],
+  ['values that toJSON derives from an excluded field', sessionWith(({ key }) => ({ isSet: Boolean(key), text: `${key}!` })), {}],
+  ['a toJSON that reads a private and an excluded field', new Vault(), { name: 'ann' }],
+  ['a @Transform that reads omitted fields or clones its value', new Profile(), { isProtected: true, settings: { tags: ['a'] } }],
   ['a decimal', price, '19.99'],
   ['scalars in plain data', { price, id, url: new URL('https://shop.example/') }, { price: '19.99', id: ID, url: 'https://shop.example/' }],
   ['scalars in an instance of a class', new Page([price, { id }]), { items: ['19.99', { id: ID }] }],
@@ -184,6 +228,15 @@ it('lets a subclass of the serializer convert the JSON form of a document to ano
   const Reference = new Mongoose().model('Reference', new Schema({ id: Schema.Types.ObjectId }, { _id: false }));
   const serializer = { provide: APP_INTERCEPTOR, useValue: new Converting(new Reflector()) };
   expect(await replyOf(new Reference({ id }), serializer)).toEqual({ id: ID });
+});
+
+it('lets a subclass of the serializer convert an entity with an ObjectId to another class', async () => {
+  class Converting extends ClassSerializerInterceptor {
+    override transformToPlain(reply: object) {
+      return instanceToPlain(plainToInstance(Summary, reply, { excludeExtraneousValues: true }));
+    }
+  }
+  expect(await replyOf(new Entity(), { provide: APP_INTERCEPTOR, useValue: new Converting(new Reflector()) })).toEqual({ id: ID });
 });
 
 describe.each([Scope.DEFAULT, Scope.REQUEST])('a subclass of the serializer (scope %d)', (scope) => {

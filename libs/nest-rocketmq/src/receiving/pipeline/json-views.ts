@@ -2,18 +2,17 @@
 // Calling `toJSON` first is not enough: the result has lost its class, and with it `@Exclude`, and a `@Transform` expects the original value.
 // A serializer therefore gets views, which have the class and the methods of an object, but the fields of its JSON form.
 // The reads that this relies on are those of `TransformOperationExecutor.transform` in class-transformer 0.5.
-import { types } from 'node:util';
+import { getCallSites, types } from 'node:util';
 import { isPromise } from 'rocketmq-core/internal/base';
 import { isOutcome } from '../../listener/outcome.js';
 import { needsPlainForm, plainErrorOf } from '../../topics/json-errors.js';
 import { isLiteral, jsonFormOf } from '../../topics/snapshot.js';
+import type { Exclusions } from './exclusions.js';
+import { isObject, prototypesOf, searchFor, type Fields } from './object-search.js';
 
-type Fields = Record<PropertyKey, unknown>;
 type Read = (key: PropertyKey) => unknown;
 
 const ORIGINAL = Symbol('original');
-
-const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
 
 /** @returns the object behind a view, or else the value itself */
 const originalOf = (value: unknown): unknown => (Object(value) === value ? ((value as Fields)[ORIGINAL] ?? value) : value);
@@ -24,6 +23,23 @@ const staysAsItIs = (value: object): boolean => types.isDate(value) || ArrayBuff
 
 /** class-transformer reads these through their own methods, which would bypass the fields of a view. */
 const hasBuiltInContent = (value: object): boolean => staysAsItIs(value) || types.isMap(value) || types.isSet(value) || isPromise(value);
+
+/** Whether an object has more than data: a method such as `toJSON`, or a getter, which may return a document. */
+function hasBehavior(object: object): boolean {
+  if (staysAsItIs(object)) return false;
+  const isData = (field: PropertyDescriptor) => 'value' in field && typeof field.value !== 'function';
+  if (!Object.values(Object.getOwnPropertyDescriptors(object)).every(isData)) return true;
+  if (Array.isArray(object)) return 'toJSON' in object;
+  return prototypesOf(object).some((prototype) => Reflect.ownKeys(prototype).some((key) => key !== 'constructor'));
+}
+
+const FRAMES_MAX = 40;
+
+/** class-transformer passes a `@Transform` the same object from which it copies fields, so only the caller tells the two reads apart. */
+function isReadByTransform(): boolean {
+  const callers = getCallSites(FRAMES_MAX).map((site) => site.functionName);
+  return callers.find((name) => name === 'transform' || name === 'applyCustomTransformations') === 'applyCustomTransformations';
+}
 
 /** Recognizes `toJSON() { return instanceToPlain(this); }`, whose decorators must not apply twice. class-transformer first asks for `then`. */
 function isTransformedByToJson(object: Fields): boolean {
@@ -71,9 +87,14 @@ export class JsonViews {
   /** class-transformer compares objects by their identity. The second map has the views that a decorator may receive. */
   private readonly views = [new Map<object, unknown>(), new Map<object, unknown>()] as const;
   private readonly converted = new Map<object, unknown>();
+  /** Mere data gets no view, because `structuredClone` refuses a proxy. */
+  private readonly needsView = searchFor(hasBehavior);
 
-  /** @param hasDecorators false if the serializer first converts the reply to another class, so that the decorators of its own classes do not apply */
-  constructor(private readonly hasDecorators: boolean) {}
+  /** @param hasDecorators false if the serializer may first convert the reply to another class, so that the decorators of its own classes do not apply */
+  constructor(
+    private readonly hasDecorators: boolean,
+    private readonly exclusions?: Exclusions,
+  ) {}
 
   /** @param isInspected whether a decorator of the reply's own classes or a schema may receive the value */
   of(value: unknown, isInspected: boolean): unknown {
@@ -89,12 +110,19 @@ export class JsonViews {
 
   private create(object: Fields, isInspected: boolean): unknown {
     if (needsPlainForm(object)) return plainErrorOf(object);
-    const form = jsonFormOf(object);
+    if (!this.needsView(object)) return object;
+    const form = this.formOf(object);
     if (form === object) return this.ofFields(object, isInspected);
     if (Array.isArray(form)) return this.ofCollection(object, form, isInspected);
     if (!isObject(form) || staysAsItIs(form)) return isInspected ? this.ofScalar(object, form) : this.ofOpaque(object, form);
     if (types.isMap(form) || needsPlainForm(form) || isTransformedByToJson(object)) return this.of(form, false);
     return this.ofForm(object, form);
+  }
+
+  private formOf(object: Fields): unknown {
+    const form = jsonFormOf(object);
+    if (form === object || this.exclusions === undefined) return form;
+    return this.exclusions.removeFrom(form, object, () => isTransformedByToJson(object));
   }
 
   private ofFields(object: Fields, isInspected: boolean): unknown {
@@ -110,12 +138,13 @@ export class JsonViews {
     return proxyOf(object, Object.keys(object), (key) => this.member(object, key, areInspected));
   }
 
-  /** A field that `toJSON` omits is undefined, because `@Expose` would read it even if it is not listed. */
+  /** A field that `toJSON` omits is undefined, because `@Expose` would read it even if it is not listed. A `@Transform` sees the real field. */
   private ofForm(object: Fields, form: Fields): unknown {
     if (hasBuiltInContent(object)) return this.of(form, false);
     const keys = Object.keys(form).filter((key) => typeof form[key] !== 'function');
     return proxyOf(object, keys, (key) => {
       const isField = Object.prototype.propertyIsEnumerable.call(object, key) && typeof object[key] !== 'function';
+      if (isField && form[key] !== object[key] && isReadByTransform()) return this.member(object, key, this.hasDecorators);
       if (!keys.includes(key as string)) return isField ? undefined : this.member(object, key, this.hasDecorators);
       if (isField && form[key] === object[key]) return this.of(form[key], this.hasDecorators);
       return isContainer(form[key]) ? this.ofConverted(object[key], form[key]) : this.of(form[key], false);
