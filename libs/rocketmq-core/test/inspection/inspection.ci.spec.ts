@@ -52,6 +52,15 @@ describe('inspection', () => {
     await link.invoke(cluster.namesrvAddr, RegisterBroker, header, { body, timeoutMs: 20_000 });
   }
 
+  it('reads more than 32 messages with one request if the limit asks for them', async () => {
+    const { admin, world } = await start();
+    const sent = await world.fill(
+      'Long',
+      Array.from({ length: 120 }, () => ({ body: 'x' })),
+    );
+    expect((await admin.messages.read(sent[0]!.queue, 0, { limit: 36 })).messages).toHaveLength(36);
+  });
+
   it('reads as another group when that of the tools may not', async () => {
     const { admin, sent } = await start();
     await admin.groups.createOrUpdate({ groupName: 'TOOLS_CONSUMER', consumeEnable: false });

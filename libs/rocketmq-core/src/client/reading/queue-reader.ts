@@ -2,7 +2,7 @@ import { OperationFailed } from '../../base/index.js';
 import { FROM_ADMIN, RETRY_PREFIX, SCHEDULE_TOPIC, type MessageExt, type MessageQueue } from '../../protocol/index.js';
 import { CallRefused } from '../errors.js';
 import { subscribe } from '../consumer/subscription-table.js';
-import { pullOutcome } from '../consumer/pull.js';
+import { largePullOf, pullOutcome } from '../consumer/pull.js';
 import type { BrokerCalls, CallLimits, PullHeader } from '../instance/calls.js';
 import { findMaster } from '../instance/find-master.js';
 import type { RouteFinder } from '../instance/route-finder.js';
@@ -73,6 +73,7 @@ export async function readQueue(
     queueId: queue.queueId,
     queueOffset,
     maxMsgNums: countMax,
+    largePull: largePullOf(countMax),
     sysFlag: SYS_FLAG,
     commitOffset: 0,
     suspendTimeoutMillis: 0,
