@@ -18,7 +18,7 @@ import { map, of } from 'rxjs';
 import { z } from 'zod';
 import { RocketMQListener, RocketMQModule, RocketMQTemplate } from '../../src/index.js';
 import { RocketMQTesting } from '../../testing/index.js';
-import { nodeRequire } from '../services/database/node-require.js';
+import { nodeRequire } from '../kit/node-require.js';
 
 // Inside the sandbox of Jest, Mongoose would warn about its timers.
 const { Mongoose, Schema, Types } = nodeRequire(import.meta.url)('mongoose') as typeof MongoosePackage;

@@ -12,7 +12,7 @@ import { tethered } from '../../../rocketmq-core/test/kit/tethered.js';
 import { pgAdapter } from '../../src/index.js';
 import { installed } from './database/installed.js';
 import { driver } from './database/libraries.js';
-import { nodeRequire } from './database/node-require.js';
+import { nodeRequire } from '../kit/node-require.js';
 import { World } from './database/world.js';
 
 /** Lasts longer than the watchdog tolerates a silent connection. */

@@ -8,7 +8,7 @@ import { driver } from '../database/libraries.js';
 import { usesOldestBuilders } from '../database/versions.js';
 import type { World } from '../database/world.js';
 import { only, refusal, stageOn } from './stage.js';
-import type { TransactionObjects } from './transaction-objects.suite.js';
+import type { TransactionObjects } from '../database/transaction-objects.js';
 
 const write = (on: unknown, id: string) => (on as Kysely).insertInto('writes').values({ id }).execute();
 

@@ -1,17 +1,9 @@
 // What a library's transaction objects offer, with and without a callback.
 import { signal } from '../../kit/listening.js';
 import { insert } from '../database/ordinary-code.js';
+import type { TransactionObjects } from '../database/transaction-objects.js';
 import type { World } from '../database/world.js';
 import { only, refusal, stageOn } from './stage.js';
-
-export interface TransactionObjects {
-  withCallback(work: (transaction: unknown) => Promise<unknown>): Promise<unknown>;
-  /** Returns the promise of the library itself. */
-  readonly begin: () => Promise<unknown>;
-  readonly end: (transaction: unknown, isCommit: boolean) => Promise<unknown>;
-  /** Inserts a row into `writes`, and returns what the library returns. */
-  readonly write: (transaction: unknown, id: string) => PromiseLike<unknown>;
-}
 
 export function transactionObjects(world: World, objects: () => TransactionObjects): void {
   it('follows a callback from its first line, and takes its object for outbox.add and timers', async () => {

@@ -3,7 +3,7 @@ import type * as Core from '@nestjs/core';
 import type * as Cls from 'nestjs-cls';
 import { nestjsClsAdapter } from '../../../src/index.js';
 import { prisma, type OpenLibrary } from '../database/libraries.js';
-import { nodeRequire } from '../database/node-require.js';
+import { nodeRequire } from '../../kit/node-require.js';
 import type { Begin } from '../database/ordinary-code.js';
 
 interface Client {

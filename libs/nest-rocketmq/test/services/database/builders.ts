@@ -5,7 +5,7 @@ import pg from 'pg';
 import { knexAdapter, kyselyAdapter, kyselyDialect, type DatabaseDialect } from '../../../src/index.js';
 import { installed } from './installed.js';
 import type { Library } from './libraries.js';
-import { nodeRequire } from './node-require.js';
+import { nodeRequire } from '../../kit/node-require.js';
 import { insert, savepointByHand, type Begin, type Run } from './ordinary-code.js';
 import { usesOldestBuilders } from './versions.js';
 

@@ -1,10 +1,10 @@
 // Sequelize and MikroORM as an application sets them up, with their default pools. The root does not install them, so their types are described here.
 import { join } from 'node:path';
 import { mikroOrmAdapter, sequelizeAdapter, type DatabaseDialect } from '../../../src/index.js';
-import type { TransactionObjects } from '../builders/transaction-objects.suite.js';
+import type { TransactionObjects } from './transaction-objects.js';
 import { installed } from './installed.js';
 import type { Library } from './libraries.js';
-import { nodeRequire } from './node-require.js';
+import { nodeRequire } from '../../kit/node-require.js';
 import { insert, type Begin, type Run } from './ordinary-code.js';
 
 type Calls<Name extends string> = Record<Name, (...args: unknown[]) => Promise<unknown>>;

@@ -1,5 +1,5 @@
 import type { DatabaseDialect } from '../../../src/index.js';
-import { nodeRequire } from './node-require.js';
+import { nodeRequire } from '../../kit/node-require.js';
 import { manifestFor } from './versions.js';
 
 export interface PrismaQueries {

@@ -8,7 +8,7 @@ import type * as TypeOrm from 'typeorm';
 import { pgAdapter, prismaAdapter, typeOrmAdapter, type DatabaseAdapter, type DatabaseDialect } from '../../../src/index.js';
 import { installed } from '../database/installed.js';
 import type { Library, OpenLibrary } from '../database/libraries.js';
-import { nodeRequire } from '../database/node-require.js';
+import { nodeRequire } from '../../kit/node-require.js';
 import { runOn, type Run } from '../database/ordinary-code.js';
 import { prismaClient } from '../database/prisma.js';
 

@@ -2,7 +2,7 @@
 import { Cron } from 'croner';
 import { join } from 'node:path';
 import { installed } from '../database/installed.js';
-import { nodeRequire } from '../database/node-require.js';
+import { nodeRequire } from '../../kit/node-require.js';
 
 export interface CronCalendar {
   readonly cron: string;

@@ -1,6 +1,6 @@
 // Finds the retries and dead letters that survive the deletion of their topic, because they are stored in the topics of their groups.
 import { dlqTopic, isSystemGroup, lengthOf, type MessageExt, PropertyName, retryTopic } from '../../protocol/index.js';
-import { originTopicOf } from '../dead-letters/dead-letter.js';
+import { originTopicOf } from '../origin-topic.js';
 import type { AdminCallLimits } from './admin-call.js';
 import { type DoomedTopic, isLastingRefusal, type OrphanedCount } from './deletion-guard.js';
 import { DelayedAdmin } from './delayed.js';

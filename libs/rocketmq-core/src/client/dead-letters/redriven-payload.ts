@@ -5,7 +5,7 @@ import type { Payload } from '../producer/outgoing.js';
 import { queueByKey } from '../producer/queue-choice.js';
 import type { Target } from '../producer/sender.js';
 import { DEAD_LETTER_ORIGIN, DEAD_LETTER_ORIGIN_QUEUE, DEAD_LETTER_REASON, originQueueText, REDRIVEN_FROM } from '../reserved-names.js';
-import { failedTopicOf, originTopicOf } from './dead-letter.js';
+import { failedTopicOf, originTopicOf } from '../origin-topic.js';
 import type { RetryPlace, RetryRoute } from './retry-route.js';
 
 /**
