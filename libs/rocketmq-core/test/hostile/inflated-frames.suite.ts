@@ -141,10 +141,14 @@ export function inflatedFrames(): void {
   });
 
   it.each(['broker', 'namesrv', 'controller'] as const)(
-    'ignore nested brackets as the results of a bundle that the %s has not sent',
+    'ignore the results of a bundle that the %s has not sent, and close the connection if they are too large',
     async (server) => {
-      const results = responseTo({ opaque: 0 }, protocol.Bundle.code, Buffer.from('['.repeat(8_000_000) + ']'.repeat(8_000_000)));
-      await expectToSurvive(async () => expect(await ask(server, results, frameOf(-1, undefined))).toBeDefined());
+      const askAfterBrackets = (depth: number) => {
+        const results = responseTo({ opaque: 0 }, protocol.Bundle.code, Buffer.from('['.repeat(depth) + ']'.repeat(depth)));
+        return ask(server, results, frameOf(-1, undefined));
+      };
+      await expectToSurvive(async () => expect(await askAfterBrackets(500_000)).toBeDefined());
+      await expectToSurvive(async () => expect(await askAfterBrackets(8_000_000)).toBeUndefined());
     },
   );
 

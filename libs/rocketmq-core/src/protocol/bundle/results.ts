@@ -49,9 +49,13 @@ const text = (value: unknown): string => (typeof value === 'string' ? value : ma
 const optionalText = (value: unknown): string | undefined => (value === null || value === undefined ? undefined : text(value));
 
 /** @throws ProtocolViolation */
+export function checkResultsSize({ body }: Pick<Frame, 'body'>): void {
+  if ((body?.length ?? 0) > RESULTS_SIZE_MAX) throw new ProtocolViolation(`the results of a bundle exceed ${RESULTS_SIZE_MAX} bytes`);
+}
+
+/** Call `checkResultsSize` first. @throws ProtocolViolation */
 export function decodeResults({ ext, body }: Pick<Frame, 'ext' | 'body'>): BundleResult[] {
   const { MSG_REGION, TRACE_ON } = decodeAnswer(SendMessageV2, ext);
-  if ((body?.length ?? 0) > RESULTS_SIZE_MAX) throw new ProtocolViolation(`the results of a bundle exceed ${RESULTS_SIZE_MAX} bytes`);
   const rows = parsedJson(body?.toString() ?? '', 'the body with the results of a bundle');
   if (!Array.isArray(rows) || rows.length > ITEMS_MAX) malformed();
   return rows.map((one: unknown) => {
