@@ -51,9 +51,7 @@ async function startService(
 }
 
 /** What `database.ts` imports to open Knex and Kysely. */
-const BUILDER_FILES = ['builders', 'installed', 'node-require', 'ordinary-code', 'versions'].map(
-  (name) => `test/services/database/${name}`,
-);
+const BUILDER_FILES = ['builders', 'installed', 'ordinary-code', 'versions'].map((name) => `test/services/database/${name}`);
 
 /** Gives each test of a `describe` block an empty database and a new broker. */
 export function timersWorld(kind: DatabaseKind, startServer: () => Promise<Server>) {
@@ -70,7 +68,7 @@ export function timersWorld(kind: DatabaseKind, startServer: () => Promise<Serve
     folder = await mkdtemp(join(tmpdir(), 'timers-'));
     [server, [program = '']] = await Promise.all([
       startServer(),
-      compileNest(folder, ['test/services/timers-child', 'test/services/timers/database', ...BUILDER_FILES]),
+      compileNest(folder, ['test/services/timers-child', 'test/services/timers/database', 'test/kit/node-require', ...BUILDER_FILES]),
     ]);
     database = await openDatabase(kind, server.url);
   });
