@@ -21,8 +21,9 @@ export async function limitHeldMessages({ withRows, scope, logger, signal }: Par
       // Each step counts again, because other processes delete the same excess.
       const step = await withRows(async (rows) => {
         const counts = await rows.heldCounts(scope);
-        const [topic, total] = [...counts].find(([, count]) => count > limit) ?? [];
-        if (topic === undefined || total === undefined) return undefined;
+        const exceeding = [...counts].find(([, count]) => count > limit);
+        if (exceeding === undefined) return undefined;
+        const [topic, total] = exceeding;
         return { topic, count: await rows.discardOldestHeld(scope, topic, total - limit) };
       });
       hasDeleted = step !== undefined && step.count > 0;
